@@ -25,7 +25,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.omnipaxos.fixtures.Repository;
-import io.omnipaxos.internal.admission.Admissions;
+import io.omnipaxos.internal.leadership.admission.Admissions;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.util.HashMap;
@@ -49,26 +49,38 @@ class ArchitectureTest {
 
     /** From left to right. A package may use those of the sets before its own, and its own subpackages. */
     private static final List<Set<String>> ORDER = List.of(
-            Set.of("internal.prose", "internal.timing"),
-            Set.of("backup", "internal.cbor", "cluster", "internal.concurrent", "internal.heap"),
-            Set.of("internal.directory"),
+            Set.of("internal.support.prose", "internal.support.timing"),
+            Set.of(
+                    "backup",
+                    "internal.protocol.cbor",
+                    "cluster",
+                    "internal.support.concurrent",
+                    "internal.support.heap"),
+            Set.of("internal.protocol.directory"),
             Set.of("log"),
-            Set.of("message", "internal.workload"),
-            Set.of("internal.wire"),
+            Set.of("message", "internal.protocol.workload"),
+            Set.of("internal.protocol.wire"),
             Set.of("effect"),
-            Set.of("internal.effect"),
+            Set.of("internal.protocol.effect"),
             Set.of("election", "lease"),
-            Set.of("internal.election", "internal.lease", "internal.replication", "internal.identity"),
+            Set.of(
+                    "internal.protocol.election",
+                    "internal.protocol.lease",
+                    "internal.protocol.replication",
+                    "internal.protocol.identity"),
             Set.of("replica"),
             Set.of("storage", "transport", "statemachine", "leadership"),
-            Set.of("internal.keys", "internal.service", "internal.slots", "internal.tickets"),
-            Set.of("internal.tenure.work"),
-            Set.of("internal.apply", "internal.admission", "lock"),
+            Set.of("internal.support.keys", "internal.node.slots", "internal.node.tickets"),
+            Set.of("internal.leadership.work"),
+            Set.of("internal.node.apply", "internal.leadership.admission", "lock"),
             Set.of("node", "service"),
-            Set.of("internal.tenure", "internal.grant"),
-            Set.of("internal.runtime"),
-            Set.of("internal.embedded", "internal.database"),
-            Set.of("internal.service.job", "internal.service.map", "internal.service.session", "internal.memorylog"),
+            Set.of("internal.leadership.tenure", "internal.coordination.grant"),
+            Set.of("internal.node.runtime"),
+            Set.of("internal.log.embedded", "internal.log.database"),
+            Set.of("internal.service"),
+            Set.of("internal.service.job", "internal.service.map", "internal.service.session", "internal.log.memory"),
+            Set.of("internal.coordination.session"),
+            Set.of("internal.coordination.names", "internal.coordination.locks"),
             Set.of("internal.coordination"),
             Set.of(""));
 
@@ -80,13 +92,13 @@ class ArchitectureTest {
             "election",
             "lease",
             "replica",
-            "internal.cbor",
-            "internal.wire",
-            "internal.effect",
-            "internal.election",
-            "internal.lease",
-            "internal.replication",
-            "internal.identity");
+            "internal.protocol.cbor",
+            "internal.protocol.wire",
+            "internal.protocol.effect",
+            "internal.protocol.election",
+            "internal.protocol.lease",
+            "internal.protocol.replication",
+            "internal.protocol.identity");
 
     @ArchTest
     static final ArchRule packages_use_only_what_is_left_of_them =
@@ -135,10 +147,12 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(describe("are the log interface, or independent of any log", type -> {
                 JavaClass target = type.getBaseComponentType();
                 return !isOurs(target)
-                        || area(target).matches("service|internal.service.*|internal.keys|statemachine|internal.cbor")
+                        || area(target)
+                                .matches(
+                                        "service|internal.service.*|internal.support.keys|statemachine|internal.protocol.cbor")
                         || target.getName()
                                 .matches(
-                                        ".*[.](apply[.](Services?|Session|SessionState)|log[.]Command|runtime[.]ServiceLog|node[.](Committed|AppendException.*))");
+                                        ".*[.](apply[.](Services?|Session|SessionState|DataWriter.*|FeatureLevelAware|LeaderTokenAware)|log[.]Command|runtime[.]ServiceLog|node[.](Committed|AppendException.*))");
             }));
 
     @ArchTest
@@ -154,16 +168,17 @@ class ArchitectureTest {
     static final ArchRule applying_and_admission_do_not_know_the_protocol = noClasses()
             .that()
             .resideInAnyPackage(
-                    ROOT + ".internal.apply",
-                    ROOT + ".internal.admission",
-                    ROOT + ".internal.memorylog",
-                    ROOT + ".internal.grant",
-                    ROOT + ".internal.tenure..")
+                    ROOT + ".internal.node.apply",
+                    ROOT + ".internal.leadership.admission",
+                    ROOT + ".internal.log.memory",
+                    ROOT + ".internal.coordination.grant",
+                    ROOT + ".internal.leadership.tenure",
+                    ROOT + ".internal.leadership.work")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + ".replica",
-                    ROOT + ".internal.replication",
+                    ROOT + ".internal.protocol.replication",
                     ROOT + "..election..",
                     ROOT + ".message",
                     ROOT + ".transport");
@@ -171,26 +186,26 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_runtime_and_the_database_log_do_not_know_the_replica = noClasses()
             .that()
-            .resideInAnyPackage(ROOT + ".internal.runtime", ROOT + ".internal.database")
+            .resideInAnyPackage(ROOT + ".internal.node.runtime", ROOT + ".internal.log.database")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(ROOT + ".replica", ROOT + ".internal.replication", ROOT + "..election..");
+            .resideInAnyPackage(ROOT + ".replica", ROOT + ".internal.protocol.replication", ROOT + "..election..");
 
     /** So no caller, from an annotation down to the runtime, can depend on the mode. */
     @ArchTest
     static final ArchRule only_the_facade_chooses_a_log = noClasses()
             .that(not(isTheFacade()))
             .and()
-            .resideOutsideOfPackages(ROOT + ".internal.embedded", ROOT + ".internal.database")
+            .resideOutsideOfPackages(ROOT + ".internal.log.embedded", ROOT + ".internal.log.database")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(ROOT + ".internal.embedded", ROOT + ".internal.database");
+            .resideInAnyPackage(ROOT + ".internal.log.embedded", ROOT + ".internal.log.database");
 
     /** Whatever ends work, waits for it or calls a listener would be another copy of the life cycle. */
     @ArchTest
     static final ArchRule leaderships_share_one_life_cycle = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT + ".internal.tenure", ROOT + ".internal.admission")
+            .resideOutsideOfPackages(ROOT + ".internal.leadership.tenure", ROOT + ".internal.leadership.admission")
             .should()
             .accessTargetWhere(describe(
                     "drains, interrupts or notifies",
@@ -238,7 +253,7 @@ class ArchitectureTest {
 
     /** An internal package, or else the package directly below the root; empty for the root itself. All storage is one area. */
     private static String area(JavaClass type) {
-        String name = type.getPackageName().replace(".internal.storage", ".storage");
+        String name = type.getPackageName().replaceFirst("[.]internal[.](protocol[.]storage|log[.]file)", ".storage");
         String[] parts = name.equals(ROOT)
                 ? new String[] {""}
                 : name.substring(ROOT.length() + 1).split("\\.", -1);

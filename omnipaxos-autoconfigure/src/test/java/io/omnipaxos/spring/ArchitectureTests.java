@@ -8,6 +8,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethodWhere;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -18,6 +19,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -27,13 +29,13 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.fixtures.Repository;
-import io.omnipaxos.internal.node.NodeFactory;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.outcome.RunFacts;
-import io.omnipaxos.internal.reflection.NonPublicMember;
+import io.omnipaxos.internal.leadership.tenure.LeadershipView;
 import io.omnipaxos.internal.service.job.JobService;
-import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.node.NodeFactory;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.spring.outcome.RunFacts;
+import io.omnipaxos.internal.spring.reflection.NonPublicMember;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
@@ -54,7 +56,41 @@ import org.springframework.beans.DirectFieldAccessor;
         importOptions = ArchitectureTests.OnlyTheLibrary.class)
 class ArchitectureTests {
 
-    private static final String JOBS = "io.omnipaxos.internal.jobs";
+    private static final String INTERNAL = "io.omnipaxos.internal.";
+    private static final String JOBS = INTERNAL + "jobs";
+
+    /** The packages directly below {@code internal}. Each may use only those before it. */
+    private static final List<String> LAYERS = List.of(
+            "support",
+            "protocol",
+            "leadership",
+            "node",
+            "log",
+            "service",
+            "coordination",
+            "http",
+            "spring",
+            "jdbc",
+            "jobs",
+            "integration",
+            "operations",
+            "autoconfigure");
+
+    @ArchTest
+    static void layersDependDownward(JavaClasses library) {
+        for (int index = 0; index < LAYERS.size(); index++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(INTERNAL + LAYERS.get(index) + "..")
+                    .should()
+                    .dependOnClassesThat(resideInAPackage(INTERNAL + ".").and(not(areInLayers(index + 1))))
+                    .check(library);
+        }
+    }
+
+    @ArchTest
+    static final ArchRule internalClassesBelongToALayer =
+            classes().that().resideInAPackage(INTERNAL + ".").should(be(areInLayers(LAYERS.size())));
 
     /** A feature uses the public values of the facade that it implements. */
     @ArchTest
@@ -147,7 +183,8 @@ class ArchitectureTests {
     @ArchTest
     static final ArchRule onlyConfigurationKnowsEverything = noClasses()
             .that()
-            .resideOutsideOfPackages("io.omnipaxos.spring.autoconfigure", "io.omnipaxos.internal.diagnostics")
+            .resideOutsideOfPackages(
+                    "io.omnipaxos.spring.autoconfigure", "io.omnipaxos.internal.autoconfigure.diagnostics")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.omnipaxos.spring.autoconfigure");
@@ -158,27 +195,27 @@ class ArchitectureTests {
             .that()
             .resideInAnyPackage(
                     "io.omnipaxos.spring",
-                    "io.omnipaxos.internal.callback..",
-                    "io.omnipaxos.internal.guard..",
+                    "io.omnipaxos.internal.spring.callback..",
+                    "io.omnipaxos.internal.spring.guard..",
                     "io.omnipaxos.spring.integration..",
                     "io.omnipaxos.spring.jdbc..",
-                    "io.omnipaxos.internal.adapters..",
+                    "io.omnipaxos.internal.integration.adapters..",
                     "io.omnipaxos..propagation..",
                     "io.omnipaxos.spring.scheduling..",
-                    "io.omnipaxos.internal.scope..",
+                    "io.omnipaxos.internal.spring.scope..",
                     "io.omnipaxos.spring.shedlock..",
                     "io.omnipaxos.spring.state..",
-                    "io.omnipaxos.internal.checks..",
+                    "io.omnipaxos.internal.spring.checks..",
                     "io.omnipaxos.internal.jobs..",
-                    "io.omnipaxos.internal.lifecycle..",
-                    "io.omnipaxos.internal.locks..",
-                    "io.omnipaxos.internal.fencing..",
-                    "io.omnipaxos.internal.call..",
+                    "io.omnipaxos.internal.spring.work..",
+                    "io.omnipaxos.internal.jdbc.locks..",
+                    "io.omnipaxos.internal.jdbc.fencing..",
+                    "io.omnipaxos.internal.spring.call..",
                     "io.omnipaxos.internal.jdbc",
-                    "io.omnipaxos.internal.once..",
-                    "io.omnipaxos.internal.timers..",
-                    "io.omnipaxos.internal.transaction..",
-                    "io.omnipaxos.internal.names..")
+                    "io.omnipaxos.internal.spring.once..",
+                    "io.omnipaxos.internal.spring.timers..",
+                    "io.omnipaxos.internal.spring.transaction..",
+                    "io.omnipaxos.internal.spring.names..")
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                             "io.omnipaxos.spring.autoconfigure..",
@@ -186,7 +223,7 @@ class ArchitectureTests {
                             "io.omnipaxos.internal.jdbc.log..",
                             "io.omnipaxos..embedded..",
                             "io.omnipaxos..http..",
-                            "io.omnipaxos..memorylog..",
+                            "io.omnipaxos.internal.log..",
                             "io.omnipaxos..redis..",
                             "io.omnipaxos..replica..",
                             "io.omnipaxos..storage..",
@@ -227,13 +264,20 @@ class ArchitectureTests {
     static final ArchRule oneClassAccessesNonPublicMembers = noClasses()
             .that(not(belongToAnyOf(NonPublicMember.class)))
             .and()
-            .doNotHaveFullyQualifiedName("io.omnipaxos.internal.callback.Callback")
+            .doNotHaveFullyQualifiedName("io.omnipaxos.internal.spring.callback.Callback")
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(nameMatching(
                     "(make|set|trySet)Accessible|privateLookupIn|forDirectFieldAccess|initDirectFieldAccess")))
             .orShould()
             .dependOnClassesThat()
             .areAssignableTo(DirectFieldAccessor.class);
+
+    private static DescribedPredicate<JavaClass> areInLayers(int count) {
+        return resideInAnyPackage(LAYERS.stream()
+                .limit(count)
+                .map(layer -> INTERNAL + layer + "..")
+                .toArray(String[]::new));
+    }
 
     private static DescribedPredicate<JavaClass> areIn(String modules) {
         String location = ".*/omnipaxos-(" + modules + ")(/target/|-\\d).*";

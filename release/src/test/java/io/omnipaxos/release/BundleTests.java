@@ -248,7 +248,7 @@ class BundleTests {
 
     @Test
     void nodesReportTheReleaseVersion() throws IOException {
-        assertThat(text(file("omnipaxos-protocol", ".jar"), "io/omnipaxos/internal/directory/version.txt"))
+        assertThat(text(file("omnipaxos-protocol", ".jar"), "io/omnipaxos/internal/protocol/directory/version.txt"))
                 .isEqualToIgnoringNewLines(VERSION);
     }
 

@@ -1,7 +1,7 @@
 package io.omnipaxos.benchmarks.database;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.node.apply.Services;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;

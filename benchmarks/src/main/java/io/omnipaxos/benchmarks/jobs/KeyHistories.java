@@ -1,6 +1,6 @@
 package io.omnipaxos.benchmarks.jobs;
 
-import io.omnipaxos.internal.runtime.ServiceLog;
+import io.omnipaxos.internal.node.runtime.ServiceLog;
 import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;

@@ -1,9 +1,9 @@
 package io.omnipaxos.benchmarks.micro;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.cbor.CborWriter;
-import io.omnipaxos.internal.wire.MessageReader;
-import io.omnipaxos.internal.wire.MessageWriter;
+import io.omnipaxos.internal.protocol.cbor.CborWriter;
+import io.omnipaxos.internal.protocol.wire.MessageReader;
+import io.omnipaxos.internal.protocol.wire.MessageWriter;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;

@@ -4,7 +4,7 @@ import static io.omnipaxos.adapters.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.omnipaxos.internal.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.integration.adapters.LeaderLifecycles;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.test.TestLeadership;

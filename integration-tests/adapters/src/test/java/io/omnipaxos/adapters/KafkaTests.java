@@ -3,8 +3,8 @@ package io.omnipaxos.adapters;
 import static io.omnipaxos.adapters.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.adapters.LeaderLifecycles;
-import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.integration.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.spring.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.memorylog.MemoryLog;
+import io.omnipaxos.internal.log.memory.MemoryLog;
+import io.omnipaxos.internal.support.concurrent.ShutdownThreads;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;

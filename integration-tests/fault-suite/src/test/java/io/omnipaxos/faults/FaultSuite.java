@@ -9,7 +9,7 @@ import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
 import io.omnipaxos.faults.history.HistoryReader;
 import io.omnipaxos.faults.history.Recorder;
-import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.node.apply.Services;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.workload.SparseLocks;
-import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.node.apply.Services;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.AppendException;

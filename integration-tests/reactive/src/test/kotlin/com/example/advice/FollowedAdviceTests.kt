@@ -1,7 +1,7 @@
 package com.example.advice
 
 import com.example.support.Database
-import io.omnipaxos.internal.async.AwaitedPublisher
+import io.omnipaxos.internal.spring.async.AwaitedPublisher
 import io.omnipaxos.leadership.Leaderships
 import io.omnipaxos.lock.FencedLocks
 import io.omnipaxos.spring.Exclusive

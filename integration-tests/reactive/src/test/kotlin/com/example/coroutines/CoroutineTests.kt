@@ -2,7 +2,7 @@ package com.example.coroutines
 
 import io.omnipaxos.cluster.ClusterConfiguration
 import io.omnipaxos.cluster.Quorums
-import io.omnipaxos.internal.guard.LeaderOnlyCalls
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls
 import io.omnipaxos.leadership.Leadership
 import io.omnipaxos.leadership.NotLeaderException
 import io.omnipaxos.leadership.Tenure

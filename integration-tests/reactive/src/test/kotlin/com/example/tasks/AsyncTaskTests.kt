@@ -2,8 +2,8 @@ package com.example.tasks
 
 import com.example.support.FakeReactiveTransactions
 import com.example.support.Gate
-import io.omnipaxos.internal.lifecycle.LeaderTasks
-import io.omnipaxos.internal.lifecycle.TaskStatus
+import io.omnipaxos.internal.spring.work.LeaderTasks
+import io.omnipaxos.internal.spring.work.TaskStatus
 import io.omnipaxos.leadership.Leaderships
 import io.omnipaxos.leadership.Tenure
 import io.omnipaxos.spring.LeaderOnly

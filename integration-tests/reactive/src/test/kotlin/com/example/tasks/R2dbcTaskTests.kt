@@ -1,7 +1,7 @@
 package com.example.tasks
 
 import com.example.support.R2dbcTransactions
-import io.omnipaxos.internal.lifecycle.LeaderTasks
+import io.omnipaxos.internal.spring.work.LeaderTasks
 import io.omnipaxos.leadership.Leaderships
 import io.omnipaxos.spring.test.TestLeadership
 import org.junit.jupiter.api.Tag

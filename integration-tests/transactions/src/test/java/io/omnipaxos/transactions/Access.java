@@ -1,6 +1,6 @@
 package io.omnipaxos.transactions;
 
-import io.omnipaxos.internal.fencing.DataSourceProxies;
+import io.omnipaxos.internal.jdbc.fencing.connection.DataSourceProxies;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;

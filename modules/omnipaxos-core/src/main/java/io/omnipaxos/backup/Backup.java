@@ -1,6 +1,6 @@
 package io.omnipaxos.backup;
 
-import io.omnipaxos.internal.prose.Sentences;
+import io.omnipaxos.internal.support.prose.Sentences;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;

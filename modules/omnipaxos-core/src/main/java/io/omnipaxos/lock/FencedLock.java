@@ -1,6 +1,6 @@
 package io.omnipaxos.lock;
 
-import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.support.concurrent.ClusterWaits;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.omnipaxos.lock;
 
-import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.support.concurrent.ClusterWaits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

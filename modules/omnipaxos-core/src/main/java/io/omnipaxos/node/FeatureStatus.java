@@ -1,7 +1,7 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.directory.LibraryVersion;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.protocol.directory.LibraryVersion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.omnipaxos.node;
 
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.admission.LeaseClock;
+import io.omnipaxos.internal.leadership.admission.LeaseClock;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package io.omnipaxos.node;
 
 import io.omnipaxos.effect.ClockReading;
-import io.omnipaxos.internal.concurrent.AnswerThreads;
-import io.omnipaxos.internal.concurrent.Daemons;
-import io.omnipaxos.internal.concurrent.MemoryRetry;
+import io.omnipaxos.internal.support.concurrent.AnswerThreads;
+import io.omnipaxos.internal.support.concurrent.Daemons;
+import io.omnipaxos.internal.support.concurrent.MemoryRetry;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;

@@ -3,7 +3,7 @@ package io.omnipaxos.node;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.omnipaxos.internal.admission.Admissions;
+import io.omnipaxos.internal.leadership.admission.Admissions;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import java.util.concurrent.CompletableFuture;

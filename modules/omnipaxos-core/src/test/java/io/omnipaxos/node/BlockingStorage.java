@@ -1,7 +1,7 @@
 package io.omnipaxos.node;
 
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.ForwardingStorage;
+import io.omnipaxos.internal.protocol.storage.ForwardingStorage;
 import io.omnipaxos.storage.StorageException;
 import io.omnipaxos.storage.memory.MemoryStorage;
 import java.util.concurrent.CompletableFuture;

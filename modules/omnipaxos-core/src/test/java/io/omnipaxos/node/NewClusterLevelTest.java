@@ -3,11 +3,11 @@ package io.omnipaxos.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.apply.Journal;
-import io.omnipaxos.internal.apply.Service;
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.runtime.NodeEnvironment;
-import io.omnipaxos.internal.service.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.Journal;
+import io.omnipaxos.internal.node.apply.Service;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.Command;

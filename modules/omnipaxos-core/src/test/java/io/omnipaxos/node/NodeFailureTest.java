@@ -3,7 +3,7 @@ package io.omnipaxos.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.ForwardingStorage;
+import io.omnipaxos.internal.protocol.storage.ForwardingStorage;
 import io.omnipaxos.statemachine.StateMachine;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.StorageException;

@@ -3,11 +3,11 @@ package io.omnipaxos.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.database.MemoryTables;
-import io.omnipaxos.internal.runtime.NodeEnvironment;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.log.database.MemoryTables;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.statemachine.StateMachine;

@@ -1,17 +1,17 @@
 package io.omnipaxos.node;
 
-import static io.omnipaxos.internal.apply.Journal.bytes;
+import static io.omnipaxos.internal.node.apply.Journal.bytes;
 import static io.omnipaxos.node.NodeCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnipaxos.internal.apply.Journal;
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.coordination.LockRelease;
-import io.omnipaxos.internal.runtime.ServiceLog;
-import io.omnipaxos.internal.runtime.ServiceLogContract;
+import io.omnipaxos.internal.coordination.locks.LockRelease;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.node.apply.Journal;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.runtime.ServiceLog;
+import io.omnipaxos.internal.node.runtime.ServiceLogContract;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leadership;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.apply.SnapshotSource;
+import io.omnipaxos.internal.node.apply.SnapshotSource;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.storage.StorageException;
 import java.util.Arrays;

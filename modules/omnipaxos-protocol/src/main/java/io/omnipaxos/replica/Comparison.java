@@ -2,8 +2,8 @@ package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.internal.effect.EffectsBuilder;
-import io.omnipaxos.internal.identity.DivergedException;
+import io.omnipaxos.internal.protocol.effect.EffectsBuilder;
+import io.omnipaxos.internal.protocol.identity.DivergedException;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.message.LearningMessage.Fingerprints;
 import java.util.ArrayList;

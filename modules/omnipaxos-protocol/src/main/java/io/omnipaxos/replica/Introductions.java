@@ -5,7 +5,7 @@ import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.effect.Membership;
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.internal.effect.EffectsBuilder;
+import io.omnipaxos.internal.protocol.effect.EffectsBuilder;
 import io.omnipaxos.message.LearningMessage.Acquaintances;
 import io.omnipaxos.message.LearningMessage.Introduction;
 import io.omnipaxos.message.LearningMessage.IntroductionAnswer;

@@ -3,7 +3,7 @@ package io.omnipaxos.replica;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.effect.Membership;
-import io.omnipaxos.internal.identity.BootstrapRules;
+import io.omnipaxos.internal.protocol.identity.BootstrapRules;
 import io.omnipaxos.message.LearningMessage.Handshake;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -4,9 +4,9 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.internal.effect.EffectsBuilder;
-import io.omnipaxos.internal.lease.HeldLease;
-import io.omnipaxos.internal.lease.QuorumContact;
+import io.omnipaxos.internal.protocol.effect.EffectsBuilder;
+import io.omnipaxos.internal.protocol.lease.HeldLease;
+import io.omnipaxos.internal.protocol.lease.QuorumContact;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.SnapshotPart;
-import io.omnipaxos.internal.effect.EffectsBuilder;
-import io.omnipaxos.internal.replication.ReplicaLog;
+import io.omnipaxos.internal.protocol.effect.EffectsBuilder;
+import io.omnipaxos.internal.protocol.replication.ReplicaLog;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.LearningMessage.Decided;
 import io.omnipaxos.message.LearningMessage.Fetch;

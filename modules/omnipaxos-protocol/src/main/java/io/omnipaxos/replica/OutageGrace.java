@@ -1,7 +1,7 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.timing.Timings;
+import io.omnipaxos.internal.support.timing.Timings;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import java.util.Map;
 import java.util.TreeMap;

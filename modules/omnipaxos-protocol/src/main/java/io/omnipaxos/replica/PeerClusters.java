@@ -2,10 +2,10 @@ package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
-import io.omnipaxos.internal.identity.BootstrapRules;
-import io.omnipaxos.internal.identity.Clearance;
-import io.omnipaxos.internal.identity.Clearance.Level;
-import io.omnipaxos.internal.identity.StoredIdentity;
+import io.omnipaxos.internal.protocol.identity.BootstrapRules;
+import io.omnipaxos.internal.protocol.identity.Clearance;
+import io.omnipaxos.internal.protocol.identity.Clearance.Level;
+import io.omnipaxos.internal.protocol.identity.StoredIdentity;
 import io.omnipaxos.message.LearningMessage.Handshake;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.effect.EffectsBuilder;
+import io.omnipaxos.internal.protocol.effect.EffectsBuilder;
 
 /**
  * Maintains the stored largest grant, for which a restarted node waits before it promises another ballot.

@@ -1,7 +1,7 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.replication.ReplicaLog;
+import io.omnipaxos.internal.protocol.replication.ReplicaLog;
 import io.omnipaxos.log.LogReader;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.LearningMessage;

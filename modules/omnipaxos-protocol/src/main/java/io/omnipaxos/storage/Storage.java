@@ -4,7 +4,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.SnapshotPart;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.checks.StorageChecks;
+import io.omnipaxos.internal.protocol.storage.checks.StorageChecks;
 import io.omnipaxos.log.LogReader;
 import java.util.UUID;
 

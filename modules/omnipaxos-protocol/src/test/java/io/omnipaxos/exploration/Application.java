@@ -4,8 +4,8 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.election.Election;
 import io.omnipaxos.election.ballot.BallotLeaderElection;
-import io.omnipaxos.internal.workload.LeaseWorkload;
-import io.omnipaxos.internal.workload.Workload;
+import io.omnipaxos.internal.protocol.workload.LeaseWorkload;
+import io.omnipaxos.internal.protocol.workload.Workload;
 
 /** What the application contributes to a replica: its election, and whether its work needs the extended lease. */
 final class Application implements Election.Factory, Workload, LeaseWorkload {

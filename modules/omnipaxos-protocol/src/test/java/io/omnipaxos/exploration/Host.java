@@ -6,7 +6,7 @@ import io.omnipaxos.effect.Effects;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Notice;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.identity.BootstrapRules;
+import io.omnipaxos.internal.protocol.identity.BootstrapRules;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.message.Envelope;

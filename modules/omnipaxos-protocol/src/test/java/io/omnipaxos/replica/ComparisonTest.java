@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.internal.identity.DivergedException;
+import io.omnipaxos.internal.protocol.identity.DivergedException;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.message.LearningMessage.Fingerprints;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.effect.Membership;
-import io.omnipaxos.internal.identity.BootstrapRules;
+import io.omnipaxos.internal.protocol.identity.BootstrapRules;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.Handshake;
 import io.omnipaxos.message.LearningMessage.IntroductionAnswer;

@@ -1,6 +1,6 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.internal.leadership.tenure.LeadershipView;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.AppendException;

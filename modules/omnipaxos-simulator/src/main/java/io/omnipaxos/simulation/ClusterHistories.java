@@ -4,7 +4,7 @@ import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Membership;
-import io.omnipaxos.internal.identity.StoredIdentity;
+import io.omnipaxos.internal.protocol.identity.StoredIdentity;
 import io.omnipaxos.storage.Storage;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.Membership;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.identity.StoredIdentity;
+import io.omnipaxos.internal.protocol.identity.StoredIdentity;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;

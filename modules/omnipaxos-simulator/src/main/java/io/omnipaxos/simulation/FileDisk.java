@@ -1,9 +1,9 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.internal.simulation.SimulatedFile;
-import io.omnipaxos.internal.simulation.SimulatedFileSystem;
-import io.omnipaxos.internal.storage.file.FileLayer;
-import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.log.file.FileLayer;
+import io.omnipaxos.internal.log.file.OpenFile;
+import io.omnipaxos.internal.log.simulation.SimulatedFile;
+import io.omnipaxos.internal.log.simulation.SimulatedFileSystem;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.file.FileStorage;
 import io.omnipaxos.storage.file.FileStorageSettings;

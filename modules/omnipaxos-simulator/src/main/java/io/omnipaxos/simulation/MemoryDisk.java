@@ -3,7 +3,7 @@ package io.omnipaxos.simulation;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.SnapshotPart;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.ForwardingStorage;
+import io.omnipaxos.internal.protocol.storage.ForwardingStorage;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.storage.SnapshotWriter;
 import io.omnipaxos.storage.Storage;

@@ -2,7 +2,7 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.Membership;
-import io.omnipaxos.internal.identity.StoredIdentity;
+import io.omnipaxos.internal.protocol.identity.StoredIdentity;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

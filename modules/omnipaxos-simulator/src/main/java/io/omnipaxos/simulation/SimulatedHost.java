@@ -2,7 +2,7 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

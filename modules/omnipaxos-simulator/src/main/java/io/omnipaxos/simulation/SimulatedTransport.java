@@ -1,7 +1,7 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.transport.PeerConnection;
 import io.omnipaxos.transport.Transport;

@@ -2,7 +2,7 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.ForwardingStorage;
+import io.omnipaxos.internal.protocol.storage.ForwardingStorage;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.storage.SnapshotWriter;
 import io.omnipaxos.storage.Storage;

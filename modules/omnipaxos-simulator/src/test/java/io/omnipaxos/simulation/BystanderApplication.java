@@ -2,13 +2,13 @@ package io.omnipaxos.simulation;
 
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
-import io.omnipaxos.internal.apply.Service;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.runtime.ClusterLeadership;
-import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.internal.tenure.LocalLeadership;
-import io.omnipaxos.internal.tenure.work.AdmittedWork;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.leadership.tenure.LeadershipView;
+import io.omnipaxos.internal.leadership.tenure.LocalLeadership;
+import io.omnipaxos.internal.leadership.work.AdmittedWork;
+import io.omnipaxos.internal.node.apply.Service;
+import io.omnipaxos.internal.node.runtime.ClusterLeadership;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.LeaseState;

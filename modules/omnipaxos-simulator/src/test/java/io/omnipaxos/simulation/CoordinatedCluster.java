@@ -2,12 +2,12 @@ package io.omnipaxos.simulation;
 
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
-import io.omnipaxos.internal.apply.Service;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
 import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.coordination.OlderRelease;
-import io.omnipaxos.internal.heap.HeapBudget;
-import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.node.apply.Service;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
+import io.omnipaxos.internal.support.heap.HeapBudget;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;

@@ -3,7 +3,7 @@ package io.omnipaxos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.runtime.ClusterLeadership;
+import io.omnipaxos.internal.node.runtime.ClusterLeadership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;

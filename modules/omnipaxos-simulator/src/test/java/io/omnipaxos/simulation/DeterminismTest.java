@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
 import io.omnipaxos.Share;
-import io.omnipaxos.internal.database.DatabaseSimulation;
-import io.omnipaxos.internal.database.LockSimulation;
+import io.omnipaxos.internal.log.database.DatabaseSimulation;
+import io.omnipaxos.internal.log.database.LockSimulation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.tenure.work.AdmittedWork;
+import io.omnipaxos.internal.leadership.work.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import java.time.Duration;

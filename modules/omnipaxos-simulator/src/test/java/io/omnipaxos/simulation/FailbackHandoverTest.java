@@ -4,8 +4,8 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.runtime.ClusterLeadership;
-import io.omnipaxos.internal.tenure.LocalLeadership;
+import io.omnipaxos.internal.leadership.tenure.LocalLeadership;
+import io.omnipaxos.internal.node.runtime.ClusterLeadership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

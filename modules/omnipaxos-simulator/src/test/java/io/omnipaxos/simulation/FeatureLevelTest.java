@@ -1,6 +1,6 @@
 package io.omnipaxos.simulation;
 
-import static io.omnipaxos.internal.apply.Journal.bytes;
+import static io.omnipaxos.internal.node.apply.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.Share;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.apply.Service;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.node.apply.Service;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.log.Command;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
 import io.omnipaxos.Share;
-import io.omnipaxos.internal.database.DatabaseSimulation;
+import io.omnipaxos.internal.log.database.DatabaseSimulation;
 import io.omnipaxos.node.ElectionAlgorithm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

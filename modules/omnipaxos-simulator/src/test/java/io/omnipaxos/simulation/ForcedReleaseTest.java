@@ -4,9 +4,9 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.coordination.LockRelease;
-import io.omnipaxos.internal.coordination.LockRelease.Outcome;
-import io.omnipaxos.internal.coordination.LockStatus;
+import io.omnipaxos.internal.coordination.locks.LockRelease;
+import io.omnipaxos.internal.coordination.locks.LockRelease.Outcome;
+import io.omnipaxos.internal.coordination.locks.LockStatus;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.node.OmniPaxosNode;

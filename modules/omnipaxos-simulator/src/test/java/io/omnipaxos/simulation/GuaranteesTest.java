@@ -179,17 +179,17 @@ class GuaranteesTest {
             tested(
                     "A run continues through an outage",
                     "Leases are suspended and ended during runs, and the database restarts and fails over under real processes.",
-                    "UnfinishedRunTests",
+                    "AwaitedRunTests",
                     "FaultSuiteTests"),
             tested(
                     "No run starts for 45 seconds",
                     "In simulated time, and on real processes that are paused and cut off.",
-                    "UnfinishedRunTests",
+                    "AwaitedRunTests",
                     "FaultSuiteTests"),
             tested(
                     "With `waitForUnfinished`",
                     "Under random outages and pauses, and on real processes that are paused, cut off and killed.",
-                    "UnfinishedRunTests",
+                    "AwaitedRunTests",
                     "FaultSuiteTests"),
             tested(
                     "A method that is adopted from ShedLock",

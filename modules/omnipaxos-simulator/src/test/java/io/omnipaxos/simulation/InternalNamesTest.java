@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
-import io.omnipaxos.internal.coordination.Placement;
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.tenure.work.AdmittedWork;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.coordination.session.Placement;
+import io.omnipaxos.internal.leadership.work.AdmittedWork;
+import io.omnipaxos.internal.support.keys.DynamicNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NameStatus;

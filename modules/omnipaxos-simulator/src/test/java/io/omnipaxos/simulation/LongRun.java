@@ -1,8 +1,8 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.tenure.work.AdmittedWork;
-import io.omnipaxos.internal.timing.Timings;
+import io.omnipaxos.internal.leadership.work.AdmittedWork;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
+import io.omnipaxos.internal.support.timing.Timings;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;

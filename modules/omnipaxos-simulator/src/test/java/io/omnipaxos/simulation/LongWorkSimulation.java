@@ -2,8 +2,8 @@ package io.omnipaxos.simulation;
 
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
-import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.internal.leadership.tenure.LeadershipView;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;

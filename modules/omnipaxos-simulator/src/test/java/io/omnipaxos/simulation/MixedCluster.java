@@ -1,9 +1,9 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.apply.Journal;
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.runtime.NodeEnvironment;
+import io.omnipaxos.internal.node.apply.Journal;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.message.Envelope;

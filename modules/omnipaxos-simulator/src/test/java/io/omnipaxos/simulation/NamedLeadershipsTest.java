@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
-import io.omnipaxos.internal.coordination.Placement;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.coordination.session.Placement;
 import io.omnipaxos.internal.service.session.SessionTable;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;

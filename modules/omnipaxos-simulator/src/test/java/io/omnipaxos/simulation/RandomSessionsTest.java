@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.omnipaxos.QuietNodes;
 import io.omnipaxos.Share;
-import io.omnipaxos.internal.database.DatabaseSimulation;
+import io.omnipaxos.internal.log.database.DatabaseSimulation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.internal.apply.Service;
 import io.omnipaxos.internal.coordination.SessionClient;
 import io.omnipaxos.internal.coordination.SessionWorkload;
+import io.omnipaxos.internal.node.apply.Service;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.timing.Timings;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
+import io.omnipaxos.internal.support.timing.Timings;
 import io.omnipaxos.leadership.Leadership;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -100,7 +100,7 @@ export function cancel(job) {
       label: 'Stop waiting',
       done: `${titleOf(job)} no longer waits.`,
       isDestructive: true,
-      question: `Stop waiting for the unfinished run of ${titleOf(job)}?`,
+      question: `Stop waiting for the earlier run of ${titleOf(job)}?`,
       consequence: 'The schedule continues. If the node of that run is only paused or cut off, the run can overlap the next one. It is not rerun automatically.',
     }, { time: job.runningSince });
   }

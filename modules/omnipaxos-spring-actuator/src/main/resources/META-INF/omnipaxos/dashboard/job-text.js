@@ -64,7 +64,7 @@ export function keyCounts(keys) {
 
 /** The wait for the run of a former leadership, or null. */
 export function waitOf({ waitingFor: wait }) {
-  return wait ? `Waiting for the unfinished run on ${wait.host ?? `node ${wait.node}`}, which ${wait.alive ? 'is still at work' : 'does not respond'}`
+  return wait ? `Waiting for the earlier run on ${wait.host ?? `node ${wait.node}`}, which ${wait.alive ? 'is still at work' : 'does not respond'}`
     + (wait.until ? `, at most until ${moment(wait.until)}` : '') : null;
 }
 

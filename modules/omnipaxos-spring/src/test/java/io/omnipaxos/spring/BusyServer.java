@@ -1,6 +1,6 @@
 package io.omnipaxos.spring;
 
-import io.omnipaxos.internal.concurrent.RequestThreads;
+import io.omnipaxos.internal.support.concurrent.RequestThreads;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.assertj.core.api.Assertions;

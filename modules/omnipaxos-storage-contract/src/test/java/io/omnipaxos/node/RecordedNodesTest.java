@@ -2,7 +2,7 @@ package io.omnipaxos.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.contract.StorageText;
+import io.omnipaxos.internal.log.contract.StorageText;
 import io.omnipaxos.storage.file.FileStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;

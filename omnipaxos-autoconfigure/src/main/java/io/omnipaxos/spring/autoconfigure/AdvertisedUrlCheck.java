@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.guard.RoutingCheck;
-import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.guard.RoutingCheck;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;
 import java.util.Optional;

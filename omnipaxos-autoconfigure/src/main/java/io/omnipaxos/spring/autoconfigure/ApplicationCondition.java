@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.lifecycle.LeaderTasks;
-import io.omnipaxos.internal.lifecycle.Preparations;
-import io.omnipaxos.internal.tenure.Eligibility;
+import io.omnipaxos.internal.leadership.tenure.Eligibility;
+import io.omnipaxos.internal.spring.work.LeaderTasks;
+import io.omnipaxos.internal.spring.work.Preparations;
 import java.time.Duration;
 import java.util.Set;
 import org.springframework.boot.availability.AvailabilityChangeEvent;

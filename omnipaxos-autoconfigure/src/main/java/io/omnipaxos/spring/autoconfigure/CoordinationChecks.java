@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.binding.PropertyText;
+import io.omnipaxos.internal.spring.binding.PropertyText;
 import java.time.Duration;
 import org.springframework.validation.Errors;
 

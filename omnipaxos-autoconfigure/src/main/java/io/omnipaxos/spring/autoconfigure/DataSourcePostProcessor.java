@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.fencing.DataSourceProxies;
-import io.omnipaxos.internal.fencing.Grant;
 import io.omnipaxos.internal.jdbc.Pools;
-import io.omnipaxos.internal.node.NeverLeader;
+import io.omnipaxos.internal.jdbc.fencing.connection.DataSourceProxies;
+import io.omnipaxos.internal.jdbc.fencing.protocol.Grant;
+import io.omnipaxos.internal.spring.node.NeverLeader;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

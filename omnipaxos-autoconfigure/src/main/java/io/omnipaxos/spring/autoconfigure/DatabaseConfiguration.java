@@ -1,15 +1,15 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.callback.LeadershipCallbacks;
-import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.fencing.TestKit;
+import io.omnipaxos.internal.autoconfigure.validation.IgnoredProperties;
+import io.omnipaxos.internal.autoconfigure.validation.ShutdownBudget;
+import io.omnipaxos.internal.jdbc.fencing.TestKit;
 import io.omnipaxos.internal.jdbc.log.LogDatabase;
-import io.omnipaxos.internal.node.ContextServices;
-import io.omnipaxos.internal.node.NodeSource;
-import io.omnipaxos.internal.runtime.NodeEnvironment;
-import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.validation.IgnoredProperties;
-import io.omnipaxos.internal.validation.ShutdownBudget;
+import io.omnipaxos.internal.node.runtime.NodeEnvironment;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
+import io.omnipaxos.internal.spring.callback.LeadershipCallbacks;
+import io.omnipaxos.internal.spring.node.ContextServices;
+import io.omnipaxos.internal.spring.node.NodeSource;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;

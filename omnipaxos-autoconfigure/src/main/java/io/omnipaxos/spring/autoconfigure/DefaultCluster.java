@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.binding.PropertyBinder;
+import io.omnipaxos.internal.spring.binding.PropertyBinder;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.io.IOException;

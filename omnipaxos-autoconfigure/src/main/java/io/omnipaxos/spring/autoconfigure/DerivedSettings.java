@@ -1,15 +1,15 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.binding.PodName;
-import io.omnipaxos.internal.binding.PropertyText;
-import io.omnipaxos.internal.binding.StorageDirectory;
-import io.omnipaxos.internal.coordination.CoordinationSettings;
-import io.omnipaxos.internal.coordination.Placement;
-import io.omnipaxos.internal.embedded.NodeFiles;
-import io.omnipaxos.internal.maps.MapLimits;
-import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.timing.Timings;
-import io.omnipaxos.internal.wire.MessageLimits;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.coordination.session.Placement;
+import io.omnipaxos.internal.log.embedded.NodeFiles;
+import io.omnipaxos.internal.node.runtime.NodeOptions;
+import io.omnipaxos.internal.protocol.wire.MessageLimits;
+import io.omnipaxos.internal.spring.binding.PodName;
+import io.omnipaxos.internal.spring.binding.PropertyText;
+import io.omnipaxos.internal.spring.binding.StorageDirectory;
+import io.omnipaxos.internal.spring.maps.MapLimits;
+import io.omnipaxos.internal.support.timing.Timings;
 import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.Limits;

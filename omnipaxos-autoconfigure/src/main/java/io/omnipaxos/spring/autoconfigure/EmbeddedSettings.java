@@ -2,9 +2,9 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.internal.binding.PodName;
-import io.omnipaxos.internal.binding.PropertyText;
-import io.omnipaxos.internal.validation.PeerAddressChecks;
+import io.omnipaxos.internal.autoconfigure.validation.PeerAddressChecks;
+import io.omnipaxos.internal.spring.binding.PodName;
+import io.omnipaxos.internal.spring.binding.PropertyText;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;

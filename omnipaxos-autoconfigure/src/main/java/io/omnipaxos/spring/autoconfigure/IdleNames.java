@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.guard.LeaderOnlyRules;
-import io.omnipaxos.internal.guard.OwnAnnotations;
-import io.omnipaxos.internal.names.LeadershipNames;
-import io.omnipaxos.internal.timers.ScheduledMethod;
+import io.omnipaxos.internal.spring.guard.common.LeaderOnlyRules;
+import io.omnipaxos.internal.spring.guard.common.OwnAnnotations;
+import io.omnipaxos.internal.spring.names.LeadershipNames;
+import io.omnipaxos.internal.spring.timers.ScheduledMethod;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

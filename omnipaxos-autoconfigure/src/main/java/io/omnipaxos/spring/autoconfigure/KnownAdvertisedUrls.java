@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.node.AdvertisedUrls;
-import io.omnipaxos.internal.node.PeerUrls;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.node.PeerUrls;
 import java.net.URI;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.routing.LeaderAddress;
 import io.omnipaxos.spring.routing.LeaderHttpRequestInterceptor;

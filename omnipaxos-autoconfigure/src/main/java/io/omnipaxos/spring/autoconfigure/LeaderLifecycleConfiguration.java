@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.adapters.JmsContainers;
-import io.omnipaxos.internal.adapters.KafkaContainers;
-import io.omnipaxos.internal.adapters.LeaderLifecyclePostProcessor;
-import io.omnipaxos.internal.adapters.LeaderLifecycles;
-import io.omnipaxos.internal.adapters.LeaderOnlyEndpoints;
-import io.omnipaxos.internal.adapters.RabbitContainers;
+import io.omnipaxos.internal.integration.adapters.JmsContainers;
+import io.omnipaxos.internal.integration.adapters.KafkaContainers;
+import io.omnipaxos.internal.integration.adapters.LeaderLifecyclePostProcessor;
+import io.omnipaxos.internal.integration.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.integration.adapters.LeaderOnlyEndpoints;
+import io.omnipaxos.internal.integration.adapters.RabbitContainers;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import org.springframework.beans.factory.ObjectProvider;

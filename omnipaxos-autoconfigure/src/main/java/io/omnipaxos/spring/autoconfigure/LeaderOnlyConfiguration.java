@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.guard.ChildContexts;
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
-import io.omnipaxos.internal.guard.LeaderOnlyPostProcessor;
-import io.omnipaxos.internal.guard.LeaderOnlyRules;
-import io.omnipaxos.internal.guard.LeaderOnlyVerifier;
-import io.omnipaxos.internal.guard.RoutingCheck;
-import io.omnipaxos.internal.propagation.PropagationPostProcessor;
+import io.omnipaxos.internal.spring.guard.ChildContexts;
+import io.omnipaxos.internal.spring.guard.LeaderOnlyPostProcessor;
+import io.omnipaxos.internal.spring.guard.LeaderOnlyVerifier;
+import io.omnipaxos.internal.spring.guard.RoutingCheck;
+import io.omnipaxos.internal.spring.guard.common.LeaderOnlyRules;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
+import io.omnipaxos.internal.spring.propagation.PropagationPostProcessor;
 import io.omnipaxos.leadership.Leadership;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;

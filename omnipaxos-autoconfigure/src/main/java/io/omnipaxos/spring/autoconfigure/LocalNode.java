@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.binding.PodName;
-import io.omnipaxos.internal.concurrent.Daemons;
-import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
+import io.omnipaxos.internal.spring.binding.PodName;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.actions.EndpointActionLog;
-import io.omnipaxos.internal.actuate.ActionBodyAdvice;
-import io.omnipaxos.internal.actuate.ActionFields;
-import io.omnipaxos.internal.actuate.BackupEndpointExtension;
-import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.node.AdvertisedUrls;
-import io.omnipaxos.internal.node.PeerUrls;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.overview.Overview;
+import io.omnipaxos.internal.operations.actions.EndpointActionLog;
+import io.omnipaxos.internal.operations.actuate.ActionBodyAdvice;
+import io.omnipaxos.internal.operations.actuate.ActionFields;
+import io.omnipaxos.internal.operations.actuate.BackupEndpointExtension;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosEndpoint;
+import io.omnipaxos.internal.operations.overview.Overview;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.node.PeerUrls;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;

@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
-import io.omnipaxos.internal.actuate.OmniPaxosSyncHealthIndicator;
-import io.omnipaxos.internal.adapters.LeaderLifecycles;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.once.RunOnceRecords;
+import io.omnipaxos.internal.integration.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosSyncHealthIndicator;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.spring.once.RunOnceRecords;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;

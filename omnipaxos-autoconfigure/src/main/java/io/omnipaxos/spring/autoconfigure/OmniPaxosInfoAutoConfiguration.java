@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.actuate.OmniPaxosInfoContributor;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosInfoContributor;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
 import org.springframework.boot.actuate.autoconfigure.info.InfoContributorFallback;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

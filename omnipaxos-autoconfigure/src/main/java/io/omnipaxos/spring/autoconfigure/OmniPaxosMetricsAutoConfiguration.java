@@ -2,11 +2,11 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
-import io.omnipaxos.internal.lifecycle.LeaderTasks;
-import io.omnipaxos.internal.lifecycle.TaskMeters;
-import io.omnipaxos.internal.metrics.JobMeters;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.operations.metrics.JobMeters;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.spring.work.LeaderTasks;
+import io.omnipaxos.internal.spring.work.TaskMeters;
 import io.omnipaxos.spring.metrics.CoordinationMeters;
 import io.omnipaxos.spring.metrics.NodeMeters;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;

@@ -1,16 +1,16 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
-import io.omnipaxos.internal.guard.LeaderOnlyRules;
-import io.omnipaxos.internal.guard.RoutingCheck;
-import io.omnipaxos.internal.names.LeadershipNames;
-import io.omnipaxos.internal.node.AdvertisedUrls;
-import io.omnipaxos.internal.routing.LeaderRouting;
-import io.omnipaxos.internal.routing.RequestForwarder;
-import io.omnipaxos.internal.routing.TruncatedAnswerResolver;
-import io.omnipaxos.internal.tls.LeaderTls;
-import io.omnipaxos.internal.web.ApplicationHandlers;
-import io.omnipaxos.internal.web.NotLeaderExceptionResolver;
+import io.omnipaxos.internal.autoconfigure.tls.LeaderTls;
+import io.omnipaxos.internal.spring.guard.RoutingCheck;
+import io.omnipaxos.internal.spring.guard.common.LeaderOnlyRules;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
+import io.omnipaxos.internal.spring.names.LeadershipNames;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.web.ApplicationHandlers;
+import io.omnipaxos.internal.spring.web.NotLeaderExceptionResolver;
+import io.omnipaxos.internal.spring.web.routing.LeaderRouting;
+import io.omnipaxos.internal.spring.web.routing.RequestForwarder;
+import io.omnipaxos.internal.spring.web.routing.TruncatedAnswerResolver;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.routing.LeaderAddress;
 import org.springframework.beans.factory.ListableBeanFactory;

@@ -2,9 +2,9 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
-import io.omnipaxos.internal.observation.ExclusiveObservations;
-import io.omnipaxos.internal.observation.ObservedActivities;
-import io.omnipaxos.internal.observation.UntracedAppends;
+import io.omnipaxos.internal.spring.observation.ExclusiveObservations;
+import io.omnipaxos.internal.spring.observation.ObservedActivities;
+import io.omnipaxos.internal.spring.observation.UntracedAppends;
 import io.omnipaxos.spring.observation.Activities;
 import io.omnipaxos.spring.observation.AppendObservationConvention;
 import io.omnipaxos.spring.observation.CallbackObservationConvention;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.node.AdvertisedUrls;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.redis.LeaderPublication;
+import io.omnipaxos.internal.integration.redis.LeaderPublication;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;

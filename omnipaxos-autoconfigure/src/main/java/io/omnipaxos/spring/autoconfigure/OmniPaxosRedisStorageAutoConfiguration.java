@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.redis.RedisStorageSettings;
+import io.omnipaxos.internal.integration.redis.RedisStorageSettings;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.RedisStorage;
 import io.omnipaxos.spring.node.StorageFactory;
@@ -43,6 +43,6 @@ public final class OmniPaxosRedisStorageAutoConfiguration {
                 redis.commandTimeout(),
                 redis.ownerTimeout(),
                 redis.acceptDataLoss());
-        return () -> io.omnipaxos.internal.redis.RedisStorage.open(connections, settings);
+        return () -> io.omnipaxos.internal.integration.redis.RedisStorage.open(connections, settings);
     }
 }

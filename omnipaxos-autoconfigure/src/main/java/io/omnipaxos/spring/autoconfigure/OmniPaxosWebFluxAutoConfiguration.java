@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.node.AdvertisedUrls;
-import io.omnipaxos.internal.web.NotLeaderWebExceptionHandler;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.web.NotLeaderWebExceptionHandler;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -1,14 +1,14 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.adapters.LeaderLifecycles;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.lifecycle.LeaderTasks;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.once.RunOnceRecords;
-import io.omnipaxos.internal.overview.Overview;
-import io.omnipaxos.internal.overview.OverviewHints;
-import io.omnipaxos.internal.overview.StuckLocks;
+import io.omnipaxos.internal.integration.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.operations.overview.Overview;
+import io.omnipaxos.internal.operations.overview.OverviewHints;
+import io.omnipaxos.internal.operations.overview.StuckLocks;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.spring.once.RunOnceRecords;
+import io.omnipaxos.internal.spring.work.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.node.Standby;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;

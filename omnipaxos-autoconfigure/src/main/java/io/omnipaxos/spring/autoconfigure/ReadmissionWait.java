@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.prose.PeerErrors;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.support.prose.PeerErrors;
 import io.omnipaxos.node.NodeStatus;
 import java.time.Duration;
 import org.slf4j.Logger;

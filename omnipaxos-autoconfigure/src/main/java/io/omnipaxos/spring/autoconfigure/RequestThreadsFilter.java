@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.internal.concurrent.RequestThreads;
-import io.omnipaxos.internal.lifecycle.WebThreads;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.spring.work.WebThreads;
+import io.omnipaxos.internal.support.concurrent.RequestThreads;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.node.NodeStatus;
 import jakarta.servlet.Filter;

@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.directory.NodeInfo;
-import io.omnipaxos.internal.node.ContextServices;
-import io.omnipaxos.internal.node.NeverLeader;
-import io.omnipaxos.internal.once.RunOnceRecords;
-import io.omnipaxos.internal.once.RunOnceRunner;
-import io.omnipaxos.internal.validation.ShutdownBudget;
+import io.omnipaxos.internal.autoconfigure.validation.ShutdownBudget;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
+import io.omnipaxos.internal.protocol.directory.NodeInfo;
+import io.omnipaxos.internal.spring.node.ContextServices;
+import io.omnipaxos.internal.spring.node.NeverLeader;
+import io.omnipaxos.internal.spring.once.RunOnceRecords;
+import io.omnipaxos.internal.spring.once.RunOnceRunner;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.state.ReplicatedMaps;

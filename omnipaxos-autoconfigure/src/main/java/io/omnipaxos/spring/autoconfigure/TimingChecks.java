@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.binding.PropertyText;
+import io.omnipaxos.internal.spring.binding.PropertyText;
 import io.omnipaxos.lease.LeaseTerms;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.guard.LeaderOnlyRules;
-import io.omnipaxos.internal.guard.OwnAnnotations;
 import io.omnipaxos.internal.jobs.context.JobSchedulingPostProcessor;
 import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
-import io.omnipaxos.internal.node.BeanLeadership;
+import io.omnipaxos.internal.spring.guard.common.LeaderOnlyRules;
+import io.omnipaxos.internal.spring.guard.common.OwnAnnotations;
+import io.omnipaxos.internal.spring.node.BeanLeadership;
 import io.omnipaxos.leadership.Leadership;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.concurrent.Daemons;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 

@@ -2,7 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.dashboard.DashboardController;
+import io.omnipaxos.internal.operations.dashboard.DashboardController;
 import io.omnipaxos.spring.dashboard.DashboardActions;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;

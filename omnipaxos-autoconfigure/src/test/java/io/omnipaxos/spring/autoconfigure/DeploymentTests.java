@@ -8,7 +8,7 @@ import static org.mockito.Mockito.mock;
 
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.http.authentication.PeerSecurity;
-import io.omnipaxos.internal.binding.StorageDirectory;
+import io.omnipaxos.internal.spring.binding.StorageDirectory;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import java.io.IOException;

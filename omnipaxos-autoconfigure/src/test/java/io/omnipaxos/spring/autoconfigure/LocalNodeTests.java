@@ -2,8 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.directory.NodeInfo;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
+import io.omnipaxos.internal.protocol.directory.NodeInfo;
 import java.util.Properties;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

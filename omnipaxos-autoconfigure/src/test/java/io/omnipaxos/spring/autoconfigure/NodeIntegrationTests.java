@@ -3,7 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.Command;

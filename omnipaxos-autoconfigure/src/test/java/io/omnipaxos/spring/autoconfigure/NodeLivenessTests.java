@@ -3,8 +3,8 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.storage.ForwardingStorage;
+import io.omnipaxos.internal.protocol.storage.ForwardingStorage;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.storage.memory.MemoryStorage;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.internal.binding.BoundValues;
-import io.omnipaxos.internal.binding.ForeignPeerVariables;
-import io.omnipaxos.internal.binding.PodName;
-import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.internal.spring.binding.BoundValues;
+import io.omnipaxos.internal.spring.binding.ForeignPeerVariables;
+import io.omnipaxos.internal.spring.binding.PodName;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import java.net.URI;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.DocumentedMeter;
 import io.omnipaxos.fixtures.Releases;
-import io.omnipaxos.internal.actuate.NodeDescription;
-import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
-import io.omnipaxos.internal.overview.OverviewHints;
+import io.omnipaxos.internal.operations.actuate.NodeDescription;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosEndpoint;
+import io.omnipaxos.internal.operations.overview.OverviewHints;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.fixtures.FreePorts;
-import io.omnipaxos.internal.diagnostics.OmniPaxosStartupFailureAnalyzer;
-import io.omnipaxos.internal.diagnostics.StorageFailureAnalyzer;
-import io.omnipaxos.internal.redis.LeaderPublication;
-import io.omnipaxos.internal.redis.TestRedis;
+import io.omnipaxos.internal.autoconfigure.diagnostics.OmniPaxosStartupFailureAnalyzer;
+import io.omnipaxos.internal.autoconfigure.diagnostics.StorageFailureAnalyzer;
+import io.omnipaxos.internal.integration.redis.LeaderPublication;
+import io.omnipaxos.internal.integration.redis.TestRedis;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly;

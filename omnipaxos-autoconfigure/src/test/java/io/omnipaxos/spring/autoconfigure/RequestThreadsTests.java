@@ -9,7 +9,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.lifecycle.WebThreads;
+import io.omnipaxos.internal.spring.work.WebThreads;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;

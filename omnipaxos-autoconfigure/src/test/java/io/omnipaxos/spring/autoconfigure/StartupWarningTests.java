@@ -2,7 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;

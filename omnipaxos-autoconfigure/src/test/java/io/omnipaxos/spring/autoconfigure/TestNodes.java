@@ -3,7 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-import io.omnipaxos.internal.node.NodeSource;
+import io.omnipaxos.internal.spring.node.NodeSource;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.FakeLeadership;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.omnipaxos.internal.timing.Timings;
+import io.omnipaxos.internal.support.timing.Timings;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.Share;

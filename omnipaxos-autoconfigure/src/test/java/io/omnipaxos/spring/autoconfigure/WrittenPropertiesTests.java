@@ -2,9 +2,9 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.binding.PropertyBinder;
-import io.omnipaxos.internal.binding.StorageDirectory;
-import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.internal.spring.binding.PropertyBinder;
+import io.omnipaxos.internal.spring.binding.StorageDirectory;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

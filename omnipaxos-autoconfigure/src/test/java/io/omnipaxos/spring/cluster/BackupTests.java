@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.redis.TestRedis;
+import io.omnipaxos.internal.integration.redis.TestRedis;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import java.io.IOException;
 import java.net.URI;

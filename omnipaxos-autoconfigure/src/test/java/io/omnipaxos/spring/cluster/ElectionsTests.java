@@ -2,7 +2,7 @@ package io.omnipaxos.spring.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.node.ElectionAlgorithm;
 import java.util.List;
 import java.util.Locale;

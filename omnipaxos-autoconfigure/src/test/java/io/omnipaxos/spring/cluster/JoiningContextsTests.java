@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
-import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.ClusterReconfiguration;

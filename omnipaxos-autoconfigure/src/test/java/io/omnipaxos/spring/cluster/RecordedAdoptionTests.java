@@ -6,7 +6,7 @@ import static io.omnipaxos.spring.cluster.RecordedServicesTests.releasedSchema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;

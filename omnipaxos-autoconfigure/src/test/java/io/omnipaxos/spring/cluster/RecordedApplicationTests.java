@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.contract.StorageText;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.redis.RedisContent;
-import io.omnipaxos.internal.redis.RedisStorage;
-import io.omnipaxos.internal.redis.RedisStorageSettings;
-import io.omnipaxos.internal.redis.TestRedis;
+import io.omnipaxos.internal.integration.redis.RedisContent;
+import io.omnipaxos.internal.integration.redis.RedisStorage;
+import io.omnipaxos.internal.integration.redis.RedisStorageSettings;
+import io.omnipaxos.internal.integration.redis.TestRedis;
+import io.omnipaxos.internal.log.contract.StorageText;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.StaleTokenException;

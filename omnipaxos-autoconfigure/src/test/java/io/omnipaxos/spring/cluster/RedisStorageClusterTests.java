@@ -3,8 +3,8 @@ package io.omnipaxos.spring.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.redis.TestRedis;
+import io.omnipaxos.internal.integration.redis.TestRedis;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.node.NodeStatus;
 import java.nio.file.Path;
 import java.util.List;

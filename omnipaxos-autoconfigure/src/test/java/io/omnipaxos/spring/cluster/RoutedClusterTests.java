@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
-import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;

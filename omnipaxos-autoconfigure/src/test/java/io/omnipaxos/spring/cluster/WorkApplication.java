@@ -2,7 +2,7 @@ package io.omnipaxos.spring.cluster;
 
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.LeaderOnly;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.actuate.NodeDescription;
-import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
+import io.omnipaxos.internal.operations.actuate.NodeDescription;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.Exclusive;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.routing;
 
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
-import io.omnipaxos.internal.guard.LeaderOnlyCalls.Outcome;
-import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls.Outcome;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.FakeLeadership;
 import java.net.URI;
 import java.util.ArrayList;

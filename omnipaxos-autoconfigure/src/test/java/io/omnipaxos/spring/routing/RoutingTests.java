@@ -3,7 +3,7 @@ package io.omnipaxos.spring.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.guard.LeaderOnlyCalls.Outcome;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls.Outcome;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import jakarta.servlet.http.HttpServletRequest;

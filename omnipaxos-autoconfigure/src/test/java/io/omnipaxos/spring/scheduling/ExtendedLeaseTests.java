@@ -3,8 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.coordination.CoordinationSettings;
 import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;

@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.scheduling;
 
-import static io.omnipaxos.internal.timers.DaylightSaving.METHOD;
-import static io.omnipaxos.internal.timers.DaylightSaving.SPRING;
+import static io.omnipaxos.internal.spring.timers.DaylightSaving.METHOD;
+import static io.omnipaxos.internal.spring.timers.DaylightSaving.SPRING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;

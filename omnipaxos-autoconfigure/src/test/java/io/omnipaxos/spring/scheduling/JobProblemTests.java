@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.export.SlowExport;
-import io.omnipaxos.internal.actuate.JobDescription;
-import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.operations.actuate.JobDescription;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;

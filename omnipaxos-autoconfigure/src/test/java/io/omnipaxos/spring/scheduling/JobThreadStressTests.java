@@ -3,8 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.DynamicNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;

@@ -1,15 +1,15 @@
 package io.omnipaxos.spring.simulation;
 
-import io.omnipaxos.internal.callback.LeadershipCallbacks;
-import io.omnipaxos.internal.node.AdmissionEnd;
-import io.omnipaxos.internal.node.LifeCycles;
-import io.omnipaxos.internal.node.NodeCandidacy;
-import io.omnipaxos.internal.node.NodeEnd;
-import io.omnipaxos.internal.node.NodeLifeCycle;
-import io.omnipaxos.internal.node.NodeSource;
-import io.omnipaxos.internal.node.NodeStart;
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.scope.TenureScope;
+import io.omnipaxos.internal.spring.callback.LeadershipCallbacks;
+import io.omnipaxos.internal.spring.node.AdmissionEnd;
+import io.omnipaxos.internal.spring.node.LifeCycles;
+import io.omnipaxos.internal.spring.node.NodeCandidacy;
+import io.omnipaxos.internal.spring.node.NodeEnd;
+import io.omnipaxos.internal.spring.node.NodeLifeCycle;
+import io.omnipaxos.internal.spring.node.NodeSource;
+import io.omnipaxos.internal.spring.node.NodeStart;
+import io.omnipaxos.internal.spring.node.RestartableNode;
+import io.omnipaxos.internal.spring.scope.TenureScope;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.observation.Activities;
 import java.util.List;

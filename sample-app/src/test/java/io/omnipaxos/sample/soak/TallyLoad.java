@@ -1,6 +1,6 @@
 package io.omnipaxos.sample.soak;
 
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.AppendException.Outcome;
 import io.omnipaxos.node.Committed;

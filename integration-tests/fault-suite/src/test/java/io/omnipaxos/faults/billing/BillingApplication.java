@@ -11,7 +11,7 @@ import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.faults.workload.Workload;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.scheduling.ScheduledRun;

@@ -1,6 +1,6 @@
 package io.omnipaxos.faults.lifecycle;
 
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.LeaderElectedEvent;

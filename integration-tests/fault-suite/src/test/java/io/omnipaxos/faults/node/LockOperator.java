@@ -4,7 +4,7 @@ import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.workload.Workload;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.coordination.LockRelease;
+import io.omnipaxos.internal.coordination.locks.LockRelease;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -18,7 +18,7 @@ import io.omnipaxos.faults.workload.Transactions;
 import io.omnipaxos.faults.workload.Workload;
 import io.omnipaxos.faults.workload.Workload.Group;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.lock.FencedLocks;
 import java.nio.file.Path;
 import java.time.Duration;

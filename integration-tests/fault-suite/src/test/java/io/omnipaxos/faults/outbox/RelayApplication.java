@@ -8,7 +8,7 @@ import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.faults.workload.Workload;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.Unfenced;
 import io.omnipaxos.spring.WhileLeader;

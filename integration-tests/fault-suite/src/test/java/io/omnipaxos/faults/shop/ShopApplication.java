@@ -7,7 +7,7 @@ import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.node.FaultyDisk;
 import io.omnipaxos.faults.node.NodeApplication;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.scheduling.JobKey;
 import io.omnipaxos.spring.scheduling.KeyedJob;

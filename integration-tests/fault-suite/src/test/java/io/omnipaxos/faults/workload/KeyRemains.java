@@ -2,8 +2,8 @@ package io.omnipaxos.faults.workload;
 
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.DynamicNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.Map;

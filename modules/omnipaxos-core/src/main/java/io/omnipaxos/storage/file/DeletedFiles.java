@@ -1,6 +1,6 @@
 package io.omnipaxos.storage.file;
 
-import io.omnipaxos.internal.concurrent.Daemons;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.omnipaxos.storage.file;
 
-import io.omnipaxos.internal.storage.file.OpenFile;
-import io.omnipaxos.internal.wire.EntryEncoding;
+import io.omnipaxos.internal.log.file.OpenFile;
+import io.omnipaxos.internal.protocol.wire.EntryEncoding;
 import io.omnipaxos.log.EntryBatch;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.storage.file.SparseIndex.Point;

@@ -1,6 +1,6 @@
 package io.omnipaxos.storage.file;
 
-import io.omnipaxos.internal.wire.EntryEncoding;
+import io.omnipaxos.internal.protocol.wire.EntryEncoding;
 import io.omnipaxos.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

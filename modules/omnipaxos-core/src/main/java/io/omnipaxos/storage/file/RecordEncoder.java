@@ -2,7 +2,7 @@ package io.omnipaxos.storage.file;
 
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.wire.EntryEncoding;
+import io.omnipaxos.internal.protocol.wire.EntryEncoding;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.storage.Encoding;
 import java.nio.ByteBuffer;

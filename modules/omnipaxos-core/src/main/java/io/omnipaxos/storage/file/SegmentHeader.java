@@ -1,7 +1,7 @@
 package io.omnipaxos.storage.file;
 
 import io.omnipaxos.effect.DurableState;
-import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.log.file.OpenFile;
 import io.omnipaxos.storage.Encoding;
 import io.omnipaxos.storage.StorageException;
 import java.io.IOException;

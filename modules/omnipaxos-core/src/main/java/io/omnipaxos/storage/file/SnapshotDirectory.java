@@ -1,8 +1,8 @@
 package io.omnipaxos.storage.file;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.storage.file.FileLayer;
-import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.log.file.FileLayer;
+import io.omnipaxos.internal.log.file.OpenFile;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.storage.StorageException;
 import io.omnipaxos.storage.StorageRules;

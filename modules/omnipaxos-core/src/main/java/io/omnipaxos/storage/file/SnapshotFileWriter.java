@@ -1,7 +1,7 @@
 package io.omnipaxos.storage.file;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.log.file.OpenFile;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.storage.SnapshotWriter;
 import io.omnipaxos.storage.StorageException;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.coordination;
 
-import io.omnipaxos.internal.apply.Session;
-import io.omnipaxos.internal.apply.SessionState;
-import io.omnipaxos.internal.service.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.Session;
+import io.omnipaxos.internal.node.apply.SessionState;
 import io.omnipaxos.internal.service.session.SessionTable;
 import io.omnipaxos.log.Command;
 import java.io.ByteArrayInputStream;

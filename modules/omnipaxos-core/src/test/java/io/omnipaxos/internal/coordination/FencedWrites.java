@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.coordination;
 
-import io.omnipaxos.internal.apply.Service;
+import io.omnipaxos.internal.node.apply.Service;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.AppendException;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.coordination;
 
 import io.omnipaxos.internal.coordination.SessionWorkload.Holding;
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.DynamicNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import java.util.HashMap;

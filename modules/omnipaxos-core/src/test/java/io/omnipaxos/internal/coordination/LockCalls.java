@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.coordination;
 
+import io.omnipaxos.internal.coordination.locks.LockRelease;
+import io.omnipaxos.internal.coordination.locks.LockStatus;
 import io.omnipaxos.internal.service.session.LockTable.Request;
 import io.omnipaxos.internal.service.session.SessionCommand.LockAction;
 import io.omnipaxos.internal.service.session.SessionCommand.RevokeLock;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.coordination;
 
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.apply.SessionState;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.apply.SessionState;
 import io.omnipaxos.internal.service.session.LockTable;
 import io.omnipaxos.internal.service.session.LockTable.Request;
 import io.omnipaxos.internal.service.session.SessionCommand;

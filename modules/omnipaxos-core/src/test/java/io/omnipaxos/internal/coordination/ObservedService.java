@@ -1,11 +1,11 @@
 package io.omnipaxos.internal.coordination;
 
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.apply.Session;
-import io.omnipaxos.internal.apply.SessionState;
-import io.omnipaxos.internal.runtime.NodeEnvironment;
-import io.omnipaxos.internal.runtime.SessionLog;
-import io.omnipaxos.internal.runtime.SessionService;
+import io.omnipaxos.internal.node.apply.Session;
+import io.omnipaxos.internal.node.apply.SessionState;
+import io.omnipaxos.internal.node.runtime.NodeEnvironment;
+import io.omnipaxos.internal.node.runtime.SessionLog;
+import io.omnipaxos.internal.node.runtime.SessionService;
 import io.omnipaxos.internal.service.session.SessionTable;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeSettings;

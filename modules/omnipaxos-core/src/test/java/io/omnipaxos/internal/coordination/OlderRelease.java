@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.coordination;
 
-import io.omnipaxos.internal.runtime.SessionService;
+import io.omnipaxos.internal.node.runtime.SessionService;
 import java.lang.reflect.Proxy;
 
 /** Makes a coordinator write the stored data of feature level 2. */

@@ -1,11 +1,13 @@
 package io.omnipaxos.internal.coordination;
 
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.apply.Service;
-import io.omnipaxos.internal.apply.Session;
-import io.omnipaxos.internal.apply.SessionState;
 import io.omnipaxos.internal.coordination.SessionWorkload.Holding;
-import io.omnipaxos.internal.runtime.SessionLog;
+import io.omnipaxos.internal.coordination.session.SessionLease;
+import io.omnipaxos.internal.coordination.session.SessionStatus;
+import io.omnipaxos.internal.node.apply.Service;
+import io.omnipaxos.internal.node.apply.Session;
+import io.omnipaxos.internal.node.apply.SessionState;
+import io.omnipaxos.internal.node.runtime.SessionLog;
 import io.omnipaxos.internal.service.session.SessionCommand;
 import io.omnipaxos.internal.service.session.SessionTable;
 import io.omnipaxos.leadership.Admission;

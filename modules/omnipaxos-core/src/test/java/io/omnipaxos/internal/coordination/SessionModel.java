@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.coordination;
 
-import io.omnipaxos.internal.apply.Session;
+import io.omnipaxos.internal.node.apply.Session;
 import io.omnipaxos.internal.service.session.LockTable.Request;
 import io.omnipaxos.internal.service.session.SessionCommand;
 import io.omnipaxos.internal.service.session.SessionCommand.Candidacy;

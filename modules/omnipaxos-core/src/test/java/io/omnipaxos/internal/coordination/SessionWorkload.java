@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.coordination;
 
+import io.omnipaxos.internal.coordination.session.CoordinationSettings;
+import io.omnipaxos.internal.coordination.session.Placement;
 import io.omnipaxos.internal.service.session.LockTable.Request;
 import io.omnipaxos.internal.service.session.SessionCommand;
 import io.omnipaxos.log.Command;

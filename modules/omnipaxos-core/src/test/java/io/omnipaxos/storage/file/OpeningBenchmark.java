@@ -3,7 +3,7 @@ package io.omnipaxos.storage.file;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.log.file.OpenFile;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;

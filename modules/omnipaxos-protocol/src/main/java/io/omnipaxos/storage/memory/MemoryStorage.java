@@ -5,7 +5,7 @@ import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.SnapshotPart;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.storage.SnapshotReception;
+import io.omnipaxos.internal.protocol.storage.SnapshotReception;
 import io.omnipaxos.log.EntryBatch;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.SnapshotInfo;

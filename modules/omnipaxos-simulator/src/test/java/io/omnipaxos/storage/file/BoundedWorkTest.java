@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.simulation.SimulatedFileSystem;
-import io.omnipaxos.internal.storage.RecentEntries;
+import io.omnipaxos.internal.log.simulation.SimulatedFileSystem;
+import io.omnipaxos.internal.protocol.storage.RecentEntries;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.simulation.SimulatedFileSystem;
+import io.omnipaxos.internal.log.simulation.SimulatedFileSystem;
 import io.omnipaxos.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;

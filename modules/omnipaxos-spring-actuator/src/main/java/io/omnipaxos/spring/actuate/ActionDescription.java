@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.actuate;
 
-import io.omnipaxos.internal.actuate.Description;
-import io.omnipaxos.internal.actuate.NodeDescription.ConfigurationDescription;
-import io.omnipaxos.internal.actuate.NodeDescription.LeaderDescription;
+import io.omnipaxos.internal.operations.actuate.Description;
+import io.omnipaxos.internal.operations.actuate.NodeDescription.ConfigurationDescription;
+import io.omnipaxos.internal.operations.actuate.NodeDescription.LeaderDescription;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import static org.mockito.Mockito.mock;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.NodeStatus.PeerStatus;
 import io.omnipaxos.node.NodeStatus.State;

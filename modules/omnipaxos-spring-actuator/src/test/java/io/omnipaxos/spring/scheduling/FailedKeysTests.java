@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.omnipaxos.internal.jobs.keys.CauseSignature;
-import io.omnipaxos.internal.overview.JobScan;
+import io.omnipaxos.internal.operations.overview.JobScan;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;

@@ -4,7 +4,7 @@ import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.omnipaxos.internal.metrics.JobMeters;
+import io.omnipaxos.internal.operations.metrics.JobMeters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,13 +3,13 @@ package io.omnipaxos.spring.scheduling;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.JobInput;
 import io.omnipaxos.internal.jobs.report.JobCondition;
 import io.omnipaxos.internal.jobs.report.JobFigures;
 import io.omnipaxos.internal.jobs.report.JobState;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.report.KeyScan;
-import io.omnipaxos.internal.overview.JobScan;
+import io.omnipaxos.internal.operations.overview.JobScan;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;
@@ -260,7 +260,7 @@ class KeyEdgeCaseTests {
         keys.pass("6s");
 
         node.jobs.pause(JOB).join();
-        node.runner.group().job("a").submit(new Input.Tick());
+        node.runner.group().job("a").submit(new JobInput.Tick());
         node.jobs.resume(JOB).join();
         node.frozen = false;
         keys.pass("2s");

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.integration;
 
-import io.omnipaxos.internal.prose.Escapes;
+import io.omnipaxos.internal.support.prose.Escapes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.shedlock;
 
-import io.omnipaxos.internal.adapters.LockRequests;
-import io.omnipaxos.internal.concurrent.ClusterWaits;
-import io.omnipaxos.internal.names.ReservedNames;
-import io.omnipaxos.internal.node.NodeStart;
+import io.omnipaxos.internal.integration.adapters.LockRequests;
+import io.omnipaxos.internal.spring.names.ReservedNames;
+import io.omnipaxos.internal.spring.node.NodeStart;
+import io.omnipaxos.internal.support.concurrent.ClusterWaits;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.concurrent.Daemons;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.node.AbstractLifecycle;
-import io.omnipaxos.internal.node.BeanLeadership;
-import io.omnipaxos.internal.node.NodeCandidacy;
+import io.omnipaxos.internal.spring.node.AbstractLifecycle;
+import io.omnipaxos.internal.spring.node.BeanLeadership;
+import io.omnipaxos.internal.spring.node.NodeCandidacy;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.node.BeanLeadership;
+import io.omnipaxos.internal.spring.node.BeanLeadership;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import org.springframework.context.ApplicationContext;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.callback.CallbackPostProcessor;
-import io.omnipaxos.internal.guard.LeaderOnlyPostProcessor;
-import io.omnipaxos.internal.guard.LeaderOnlyVerifier;
+import io.omnipaxos.internal.spring.callback.CallbackPostProcessor;
+import io.omnipaxos.internal.spring.guard.LeaderOnlyPostProcessor;
+import io.omnipaxos.internal.spring.guard.LeaderOnlyVerifier;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderChanged;

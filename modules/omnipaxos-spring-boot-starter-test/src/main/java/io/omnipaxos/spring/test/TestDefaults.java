@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.fencing.TestKit;
+import io.omnipaxos.internal.jdbc.fencing.TestKit;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.aot.AotDetector;

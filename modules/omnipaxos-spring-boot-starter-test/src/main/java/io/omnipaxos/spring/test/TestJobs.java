@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.timers.JobRunner;
-import io.omnipaxos.internal.timers.Timers;
+import io.omnipaxos.internal.spring.timers.JobRunner;
+import io.omnipaxos.internal.spring.timers.Timers;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.once.RunOnceRunner;
+import io.omnipaxos.internal.spring.once.RunOnceRunner;
 import java.util.function.Consumer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.TestContext;

@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.memorylog.MemoryLog;
+import io.omnipaxos.internal.log.memory.MemoryLog;
+import io.omnipaxos.internal.node.apply.Services;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.internal.once.RunOnceRecord;
-import io.omnipaxos.internal.once.RunOnceRecords;
-import io.omnipaxos.internal.once.RunOnceRunner;
+import io.omnipaxos.internal.spring.once.RunOnceRecord;
+import io.omnipaxos.internal.spring.once.RunOnceRecords;
+import io.omnipaxos.internal.spring.once.RunOnceRunner;
 
 /**
  * Controls the ids of {@link io.omnipaxos.spring.RunOnce} work in a test with {@link AutoConfigureTestLeadership}. Each

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.tenure.LocalLeadership;
+import io.omnipaxos.internal.leadership.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;

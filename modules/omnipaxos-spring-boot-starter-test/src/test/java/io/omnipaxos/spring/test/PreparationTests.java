@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.lifecycle.OverdueCallbacks;
-import io.omnipaxos.internal.lifecycle.Preparations;
-import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.spring.node.ComponentProblem;
+import io.omnipaxos.internal.spring.work.OverdueCallbacks;
+import io.omnipaxos.internal.spring.work.Preparations;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LeaderOnly;

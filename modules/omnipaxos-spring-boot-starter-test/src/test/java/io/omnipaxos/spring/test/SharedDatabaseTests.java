@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
-import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.internal.jdbc.fencing.Fencing;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;

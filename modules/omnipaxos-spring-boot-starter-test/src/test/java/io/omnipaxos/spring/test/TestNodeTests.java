@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.node.apply.Services;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeSettings;

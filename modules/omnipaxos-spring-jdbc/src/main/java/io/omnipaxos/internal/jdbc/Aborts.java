@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jdbc;
 
-import io.omnipaxos.internal.reflection.NonPublicMember;
+import io.omnipaxos.internal.spring.reflection.NonPublicMember;
 import java.lang.reflect.Method;
 import java.net.Socket;
 import java.sql.Connection;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jdbc;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
-import io.omnipaxos.internal.node.AdditionalCheck;
+import io.omnipaxos.internal.spring.candidacy.AdditionalCheck;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.HashSet;

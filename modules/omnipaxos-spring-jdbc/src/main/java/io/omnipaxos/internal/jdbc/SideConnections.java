@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jdbc;
 
-import io.omnipaxos.internal.concurrent.Daemons;
-import io.omnipaxos.internal.prose.Sentences;
+import io.omnipaxos.internal.support.concurrent.Daemons;
+import io.omnipaxos.internal.support.prose.Sentences;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;

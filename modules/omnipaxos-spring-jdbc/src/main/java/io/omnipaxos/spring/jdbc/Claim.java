@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.jdbc;
 
-import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.spring.outcome.RunProgress;
 import io.omnipaxos.spring.StaleTokenException;
 import java.util.HashSet;
 import java.util.List;

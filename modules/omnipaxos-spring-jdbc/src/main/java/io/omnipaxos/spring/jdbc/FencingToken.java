@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.jdbc;
 
-import io.omnipaxos.internal.names.CurrentWork;
+import io.omnipaxos.internal.spring.names.CurrentWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import java.sql.Connection;

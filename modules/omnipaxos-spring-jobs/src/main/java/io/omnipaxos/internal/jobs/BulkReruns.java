@@ -1,11 +1,11 @@
 package io.omnipaxos.internal.jobs;
 
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.report.FailedKey;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.service.job.JobCommand;
+import io.omnipaxos.internal.support.concurrent.Daemons;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.spring.scheduling.KeyReruns;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import java.time.Clock;

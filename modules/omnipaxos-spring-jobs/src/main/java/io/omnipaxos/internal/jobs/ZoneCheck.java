@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs;
 
-import io.omnipaxos.internal.jobs.engine.Notice;
+import io.omnipaxos.internal.jobs.engine.JobNotice;
 import io.omnipaxos.internal.jobs.runtime.Job;
-import io.omnipaxos.internal.runtime.ServiceLog;
+import io.omnipaxos.internal.node.runtime.ServiceLog;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -54,7 +54,7 @@ final class ZoneCheck {
                 .join();
     }
 
-    private static StartupFault fault(Job job, Notice.ZonesDiffer zones) {
+    private static StartupFault fault(Job job, JobNotice.ZonesDiffer zones) {
         return new StartupFault(
                 "The job " + job.name() + " has the default time zone " + zones.own() + " on this node, but runs in "
                         + zones.other() + " on another one. A change of leader would repeat or leave out a run",

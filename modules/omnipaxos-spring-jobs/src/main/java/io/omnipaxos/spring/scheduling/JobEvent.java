@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished run of a former leadership for which a job waits. The action {@code cancel-job} ends the wait.
+ * The run of a former leadership for which a job waits. The action {@code cancel-job} ends the wait.
  *
  * @param node the pid of the run's node
  * @param host the name of that node, or null if it was not recorded

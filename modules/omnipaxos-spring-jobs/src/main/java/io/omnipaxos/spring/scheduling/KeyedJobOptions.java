@@ -111,7 +111,7 @@ public final class KeyedJobOptions {
     }
 
     /**
-     * Lets the next holder of a key wait for the unfinished run of a silent node, as {@link
+     * Lets the next holder of a key wait for the run of a silent node, as {@link
      * io.omnipaxos.spring.LeaderOnly#waitForUnfinished()} does. The job must have a {@linkplain #timeout timeout}.
      */
     public KeyedJobOptions waitForUnfinished() {

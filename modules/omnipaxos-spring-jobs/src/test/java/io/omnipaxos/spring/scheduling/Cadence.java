@@ -4,7 +4,7 @@ import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

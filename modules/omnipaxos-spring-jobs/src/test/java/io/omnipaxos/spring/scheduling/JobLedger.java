@@ -6,8 +6,8 @@ import static io.omnipaxos.spring.scheduling.JobWorld.NEVER;
 
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTicker;
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.service.job.JobCommand;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord.Claim;

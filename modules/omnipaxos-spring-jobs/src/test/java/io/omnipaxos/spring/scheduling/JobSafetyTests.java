@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.internal.jobs.engine.CronTimes;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;

@@ -3,11 +3,11 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTicker;
-import io.omnipaxos.internal.timers.CronRule;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
+import io.omnipaxos.internal.spring.timers.CronRule;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord.Totals;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnipaxos.internal.guard.CallObserver;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
 import io.omnipaxos.service.job.JobRecord.Totals;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;

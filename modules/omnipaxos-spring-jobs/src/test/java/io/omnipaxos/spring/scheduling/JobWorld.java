@@ -2,8 +2,8 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.jobs.engine.Schedule;
-import io.omnipaxos.internal.service.FeatureLevelAware;
-import io.omnipaxos.internal.service.LeaderTokenAware;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.LeaderTokenAware;
 import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.leadership.Leader;

@@ -3,7 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.jobs.keys.KeyLimit;
+import io.omnipaxos.internal.support.heap.HeapBudget;
 import org.junit.jupiter.api.Test;
 
 class KeyLimitTests {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.omnipaxos.internal.jobs.engine.CronTimes;
 import io.omnipaxos.internal.jobs.keys.KeyList;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

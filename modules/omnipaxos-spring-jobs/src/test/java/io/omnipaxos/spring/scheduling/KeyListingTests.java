@@ -3,11 +3,11 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyListing;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
+import io.omnipaxos.internal.support.heap.HeapBudget;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,10 +3,10 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
 import io.omnipaxos.internal.service.job.Retries;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
 import io.omnipaxos.spring.Share;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.io.ByteArrayInputStream;

@@ -4,9 +4,9 @@ import static io.omnipaxos.spring.scheduling.JobWorld.DRAIN;
 import static io.omnipaxos.spring.scheduling.JobWorld.LONG_AGO;
 import static io.omnipaxos.spring.scheduling.JobWorld.NEVER;
 
-import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
 import io.omnipaxos.internal.service.job.JobCommand;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import java.util.ArrayList;
 import java.util.List;

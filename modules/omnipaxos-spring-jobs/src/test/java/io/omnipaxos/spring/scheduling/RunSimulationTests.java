@@ -3,8 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.guard.CallObserver;
-import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
+import io.omnipaxos.internal.spring.outcome.RunProgress;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;

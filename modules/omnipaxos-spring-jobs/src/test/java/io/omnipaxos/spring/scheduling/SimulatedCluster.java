@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
-import io.omnipaxos.internal.service.FeatureLevelAware;
-import io.omnipaxos.internal.service.LeaderTokenAware;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.LeaderTokenAware;
+import io.omnipaxos.internal.node.apply.Services;
 import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NameStatus;

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.redis;
 
-import io.omnipaxos.internal.names.CurrentWork;
-import io.omnipaxos.internal.redis.fencing.EvictionCheck;
-import io.omnipaxos.internal.redis.fencing.TimeLimit;
-import io.omnipaxos.internal.redis.fencing.TokenGuard;
+import io.omnipaxos.internal.integration.redis.fencing.CommandTimeLimit;
+import io.omnipaxos.internal.integration.redis.fencing.EvictionCheck;
+import io.omnipaxos.internal.integration.redis.fencing.TokenGuard;
+import io.omnipaxos.internal.spring.names.CurrentWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class FencedRedisOperations {
 
     private final TokenGuard guard;
     private final LongSupplier tokens;
-    private final TimeLimit limit;
+    private final CommandTimeLimit limit;
     private final EvictionCheck eviction;
     private volatile boolean checked;
 
@@ -73,7 +73,7 @@ public final class FencedRedisOperations {
 
     private FencedRedisOperations(
             RedisConnectionFactory connections, LongSupplier tokens, String clusterId, Duration timeout) {
-        this.limit = new TimeLimit(timeout);
+        this.limit = new CommandTimeLimit(timeout);
         this.guard = new TokenGuard(connections, "omnipaxos:" + clusterId + ":token:", limit);
         this.tokens = tokens;
         this.eviction = new EvictionCheck(connections);

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.redis;
 
-import io.omnipaxos.internal.redis.fencing.TokenGuard;
+import io.omnipaxos.internal.integration.redis.fencing.TokenGuard;
 import io.omnipaxos.spring.StaleTokenException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,8 +10,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 import io.lettuce.core.ReadFrom;
-import io.omnipaxos.internal.redis.CuttingProxy;
-import io.omnipaxos.internal.redis.TestRedis;
+import io.omnipaxos.internal.integration.redis.CuttingProxy;
+import io.omnipaxos.internal.integration.redis.TestRedis;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leaderships;

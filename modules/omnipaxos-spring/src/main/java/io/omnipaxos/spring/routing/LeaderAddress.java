@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.routing;
 
-import io.omnipaxos.internal.node.AdvertisedUrls;
-import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.internal.leadership.tenure.LeadershipView;
+import io.omnipaxos.internal.spring.node.AdvertisedUrls;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;

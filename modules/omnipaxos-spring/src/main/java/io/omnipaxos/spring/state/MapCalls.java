@@ -1,13 +1,13 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.internal.admission.Nesting;
-import io.omnipaxos.internal.concurrent.ClusterWaits;
-import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.leadership.admission.Nesting;
+import io.omnipaxos.internal.leadership.work.WorkUnits;
 import io.omnipaxos.internal.service.map.MapBudget;
 import io.omnipaxos.internal.service.map.MapCodec;
 import io.omnipaxos.internal.service.map.MapCommand;
 import io.omnipaxos.internal.service.map.MapStore;
-import io.omnipaxos.internal.tenure.work.WorkUnits;
+import io.omnipaxos.internal.spring.outcome.RunProgress;
+import io.omnipaxos.internal.support.concurrent.ClusterWaits;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 
 /** Text as it is, in UTF-8. */
 final class TextCodec implements ValueCodec<String> {

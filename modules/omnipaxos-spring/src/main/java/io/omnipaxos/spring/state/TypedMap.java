@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.internal.cbor.Utf8;
-import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 import io.omnipaxos.internal.service.map.MapCodec;
 import io.omnipaxos.internal.service.map.MapCommand;
 import io.omnipaxos.internal.service.map.MapOperation;
 import io.omnipaxos.internal.service.map.MapResult;
 import io.omnipaxos.internal.service.map.MapStore;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.spring.state.MapLimitException.Limit;
 import java.util.Collections;

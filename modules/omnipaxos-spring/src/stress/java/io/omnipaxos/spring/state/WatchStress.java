@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.omnipaxos.internal.maps.MapLimits;
 import io.omnipaxos.internal.service.map.MapCodec;
 import io.omnipaxos.internal.service.map.MapCommand;
 import io.omnipaxos.internal.service.map.MapOperation;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import java.util.Queue;

@@ -9,7 +9,7 @@ import static org.mockito.Mockito.never;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.internal.node.PeerUrls;
+import io.omnipaxos.internal.spring.node.PeerUrls;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.node.ReconfigurationException;

@@ -2,7 +2,7 @@ package io.omnipaxos.spring.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.propagation.PropagationPostProcessor;
+import io.omnipaxos.internal.spring.propagation.PropagationPostProcessor;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;

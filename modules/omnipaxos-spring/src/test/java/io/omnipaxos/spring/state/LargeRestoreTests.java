@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import io.omnipaxos.node.AppendException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.omnipaxos.internal.maps.MapLimits;
 import io.omnipaxos.internal.service.map.MapBudget;
 import io.omnipaxos.internal.service.map.MapCodec;
 import io.omnipaxos.internal.service.map.MapCommand;
 import io.omnipaxos.internal.service.map.MapOperation;
 import io.omnipaxos.internal.service.map.MapResult.Outcome;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import io.omnipaxos.spring.state.MapLimitException.Limit;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.omnipaxos.spring.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 import io.omnipaxos.internal.service.map.MapCommand;
 import io.omnipaxos.internal.service.map.MapOperation;
 import io.omnipaxos.log.Command;

@@ -2,7 +2,7 @@ package io.omnipaxos.spring.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 import io.omnipaxos.internal.service.map.RawChange;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.internal.spring.maps.MapLimits;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;

@@ -3,7 +3,7 @@ package io.omnipaxos.spring.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

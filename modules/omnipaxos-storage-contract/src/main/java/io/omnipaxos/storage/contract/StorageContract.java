@@ -10,9 +10,9 @@ import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.Membership;
 import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.internal.contract.RandomOperations;
-import io.omnipaxos.internal.contract.StorageOperation;
-import io.omnipaxos.internal.contract.StoredModel;
+import io.omnipaxos.internal.log.contract.RandomStorageOperations;
+import io.omnipaxos.internal.log.contract.StorageOperation;
+import io.omnipaxos.internal.log.contract.StoredModel;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LeadershipEntry;
 import io.omnipaxos.log.LogEntry;
@@ -223,7 +223,7 @@ public abstract class StorageContract extends SnapshotContract {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void itHoldsWhatTheModelHoldsAfterEachOperationAndRestart(long seed) throws IOException {
         Random random = new Random(seed);
-        RandomOperations operations = new RandomOperations(random, 1500);
+        RandomStorageOperations operations = new RandomStorageOperations(random, 1500);
         StoredModel model = StoredModel.EMPTY;
 
         for (int i = 0; i < 200; i++) {

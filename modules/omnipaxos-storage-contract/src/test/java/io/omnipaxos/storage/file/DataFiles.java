@@ -1,6 +1,6 @@
 package io.omnipaxos.storage.file;
 
-import io.omnipaxos.internal.simulation.SimulatedFileSystem;
+import io.omnipaxos.internal.log.simulation.SimulatedFileSystem;
 import java.nio.file.Path;
 import java.util.List;
 

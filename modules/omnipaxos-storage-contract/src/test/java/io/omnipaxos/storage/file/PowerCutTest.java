@@ -3,12 +3,12 @@ package io.omnipaxos.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.Share;
-import io.omnipaxos.internal.contract.RandomOperations;
-import io.omnipaxos.internal.contract.StorageOperation;
-import io.omnipaxos.internal.contract.StorageOperation.OwnSnapshot;
-import io.omnipaxos.internal.contract.StoredModel;
-import io.omnipaxos.internal.simulation.SimulatedFileSystem;
-import io.omnipaxos.internal.simulation.SimulatedFileSystem.Fault;
+import io.omnipaxos.internal.log.contract.RandomStorageOperations;
+import io.omnipaxos.internal.log.contract.StorageOperation;
+import io.omnipaxos.internal.log.contract.StorageOperation.OwnSnapshot;
+import io.omnipaxos.internal.log.contract.StoredModel;
+import io.omnipaxos.internal.log.simulation.SimulatedFileSystem;
+import io.omnipaxos.internal.log.simulation.SimulatedFileSystem.Fault;
 import io.omnipaxos.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ class PowerCutTest {
         private final long seed;
         private final Random random;
         private final SimulatedFileSystem layer;
-        private final RandomOperations operations;
+        private final RandomStorageOperations operations;
         private StoredModel acknowledged = StoredModel.EMPTY;
         private StoredModel withInFlight = StoredModel.EMPTY;
 
@@ -66,7 +66,7 @@ class PowerCutTest {
             this.seed = seed;
             this.random = new Random(seed);
             this.layer = new SimulatedFileSystem(seed + 1);
-            this.operations = new RandomOperations(random, random.nextInt(4) == 0 ? 40_000 : 1_500);
+            this.operations = new RandomStorageOperations(random, random.nextInt(4) == 0 ? 40_000 : 1_500);
         }
 
         void run(Fault fault) {

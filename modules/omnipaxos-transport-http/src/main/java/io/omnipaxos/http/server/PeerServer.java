@@ -2,9 +2,9 @@ package io.omnipaxos.http.server;
 
 import io.omnipaxos.http.HttpTransport;
 import io.omnipaxos.http.authentication.PeerTls;
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.http.server.PeerEndpoint;
 import io.omnipaxos.internal.http.support.TransportTasks;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,7 +2,7 @@ package io.omnipaxos.http.settings;
 
 import io.omnipaxos.http.authentication.PeerSecurity;
 import io.omnipaxos.internal.http.protocol.PeerService;
-import io.omnipaxos.internal.wire.MessageLimits;
+import io.omnipaxos.internal.protocol.wire.MessageLimits;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.NodeSettings;
 import java.net.URI;

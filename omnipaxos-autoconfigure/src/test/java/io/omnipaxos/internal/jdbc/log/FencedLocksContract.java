@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.coordination.LockRelease.Outcome;
-import io.omnipaxos.internal.coordination.LockStatus;
+import io.omnipaxos.internal.coordination.locks.LockRelease.Outcome;
+import io.omnipaxos.internal.coordination.locks.LockStatus;
 import io.omnipaxos.internal.jdbc.log.LockingReplicas.Replica;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.lock.FencedLock;

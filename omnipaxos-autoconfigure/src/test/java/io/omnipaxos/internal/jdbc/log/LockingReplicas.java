@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jdbc.log;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.internal.coordination.Coordinator;
-import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.spring.node.RestartableNode;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.Exclusive;

@@ -2,8 +2,8 @@ package io.omnipaxos.sample.demo.playground;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.election.Election;
-import io.omnipaxos.internal.election.TermBallots;
-import io.omnipaxos.internal.election.VotingElection;
+import io.omnipaxos.internal.protocol.election.TermBallots;
+import io.omnipaxos.internal.protocol.election.VotingElection;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeSettings;

@@ -1,6 +1,6 @@
 package io.omnipaxos.sample.demo.playground;
 
-import io.omnipaxos.internal.election.TermBallots;
+import io.omnipaxos.internal.protocol.election.TermBallots;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.sample.demo.playground.NodeFacts.Condition;
 import java.util.Comparator;

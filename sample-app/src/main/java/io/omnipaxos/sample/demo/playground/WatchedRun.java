@@ -1,7 +1,7 @@
 package io.omnipaxos.sample.demo.playground;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.election.TermBallots;
+import io.omnipaxos.internal.protocol.election.TermBallots;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.message.ElectionMessage;
 import io.omnipaxos.message.Envelope;

@@ -3,8 +3,8 @@ package io.omnipaxos.sample.demo.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.election.TermBallots;
-import io.omnipaxos.internal.election.VotingElection;
+import io.omnipaxos.internal.protocol.election.TermBallots;
+import io.omnipaxos.internal.protocol.election.VotingElection;
 import io.omnipaxos.node.ElectionAlgorithm;
 import java.util.LinkedHashMap;
 import java.util.List;

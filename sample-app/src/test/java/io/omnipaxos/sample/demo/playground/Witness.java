@@ -3,7 +3,7 @@ package io.omnipaxos.sample.demo.playground;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.election.Election;
-import io.omnipaxos.internal.election.TermBallots;
+import io.omnipaxos.internal.protocol.election.TermBallots;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;

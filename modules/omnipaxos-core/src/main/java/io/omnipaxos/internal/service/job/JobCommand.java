@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface JobCommand {
 
     /**
-     * The first command of a leader for a job. Fences earlier leaders, records their unfinished runs as interrupted, and
+     * The first command of a leader for a job. Fences earlier leaders, records their runs in progress as interrupted, and
      * replaces the schedules.
      *
      * @param seen the record's turn as the leader has read it. While that is unchanged, a lower token may adopt too: the job may

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.service.job;
 
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.service.job.JobCommand.Adopt;
 import io.omnipaxos.internal.service.job.JobCommand.Advance;
 import io.omnipaxos.internal.service.job.JobCommand.Dismiss;
@@ -8,6 +7,7 @@ import io.omnipaxos.internal.service.job.JobCommand.Finish;
 import io.omnipaxos.internal.service.job.JobCommand.Remove;
 import io.omnipaxos.internal.service.job.JobCommand.Start;
 import io.omnipaxos.internal.service.job.OpenTimes.Range;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RerunState;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.service.job;
 
-import io.omnipaxos.internal.service.DataWriter;
+import io.omnipaxos.internal.node.apply.DataWriter;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
 import java.io.ByteArrayInputStream;

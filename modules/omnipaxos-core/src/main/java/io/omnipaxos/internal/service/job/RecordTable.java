@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.service.job;
 
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;

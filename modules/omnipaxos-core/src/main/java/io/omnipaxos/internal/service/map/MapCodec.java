@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.service.map;
 
-import io.omnipaxos.internal.cbor.CborFields;
-import io.omnipaxos.internal.cbor.CborReader;
-import io.omnipaxos.internal.cbor.CborWriter;
+import io.omnipaxos.internal.protocol.cbor.CborFields;
+import io.omnipaxos.internal.protocol.cbor.CborReader;
+import io.omnipaxos.internal.protocol.cbor.CborWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;

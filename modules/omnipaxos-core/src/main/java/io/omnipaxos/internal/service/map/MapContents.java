@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.service.map;
 
-import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 import io.omnipaxos.internal.service.map.MapResult.Outcome;
 import java.util.Collections;
 import java.util.Set;

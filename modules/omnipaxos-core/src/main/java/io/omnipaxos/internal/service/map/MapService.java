@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.service.map;
 
-import io.omnipaxos.internal.apply.Service;
+import io.omnipaxos.internal.node.apply.Service;
 import io.omnipaxos.statemachine.StateMachine;
 
 /**

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.service.map;
 
-import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.protocol.cbor.Utf8;
 import io.omnipaxos.statemachine.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

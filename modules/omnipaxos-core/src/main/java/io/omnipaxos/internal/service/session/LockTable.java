@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.service.session;
 
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.service.DataWriter;
+import io.omnipaxos.internal.node.apply.DataWriter;
+import io.omnipaxos.internal.node.apply.Services;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.internal.service.session.SessionCommand.RecordLock;
 import io.omnipaxos.internal.service.session.SessionCommand.RevokeLock;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.service.session;
 
-import io.omnipaxos.internal.apply.Session;
-import io.omnipaxos.internal.service.DataWriter;
+import io.omnipaxos.internal.node.apply.DataWriter;
+import io.omnipaxos.internal.node.apply.Session;
 import io.omnipaxos.internal.service.session.SessionCommand.Candidacy;
 import io.omnipaxos.internal.service.session.SessionCommand.NameUpdate;
 import java.io.DataInput;

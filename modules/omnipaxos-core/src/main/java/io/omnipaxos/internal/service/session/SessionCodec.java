@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.service.session;
 
-import static io.omnipaxos.internal.service.DataWriter.writeLongs;
+import static io.omnipaxos.internal.node.apply.DataWriter.writeLongs;
 
-import io.omnipaxos.internal.service.DataWriter;
+import io.omnipaxos.internal.node.apply.DataWriter;
 import io.omnipaxos.internal.service.session.SessionCommand.Candidacy;
 import io.omnipaxos.internal.service.session.SessionCommand.Close;
 import io.omnipaxos.internal.service.session.SessionCommand.LockAction;

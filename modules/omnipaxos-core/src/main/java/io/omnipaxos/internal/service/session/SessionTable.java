@@ -1,10 +1,10 @@
 package io.omnipaxos.internal.service.session;
 
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.apply.Session;
-import io.omnipaxos.internal.apply.SessionState;
-import io.omnipaxos.internal.service.DataWriter;
-import io.omnipaxos.internal.service.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.DataWriter;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.apply.Session;
+import io.omnipaxos.internal.node.apply.SessionState;
 import io.omnipaxos.log.Command;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;

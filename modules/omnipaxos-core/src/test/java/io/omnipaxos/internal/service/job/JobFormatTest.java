@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.omnipaxos.Share;
-import io.omnipaxos.internal.runtime.ServiceLog;
-import io.omnipaxos.internal.service.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.runtime.ServiceLog;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.node.Committed;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.omnipaxos.internal.service.DataWriter;
+import io.omnipaxos.internal.node.apply.DataWriter;
 import io.omnipaxos.internal.service.job.JobCommand.Adopt;
 import io.omnipaxos.internal.service.job.JobCommand.Advance;
 import io.omnipaxos.internal.service.job.JobCommand.Declared;

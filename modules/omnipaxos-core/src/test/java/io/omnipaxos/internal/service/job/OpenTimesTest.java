@@ -2,9 +2,9 @@ package io.omnipaxos.internal.service.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.internal.apply.Services;
-import io.omnipaxos.internal.runtime.ServiceLog;
-import io.omnipaxos.internal.service.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.FeatureLevelAware;
+import io.omnipaxos.internal.node.apply.Services;
+import io.omnipaxos.internal.node.runtime.ServiceLog;
 import io.omnipaxos.internal.service.job.JobCommand.Adopt;
 import io.omnipaxos.internal.service.job.JobCommand.Declared;
 import io.omnipaxos.internal.service.job.JobCommand.Finish;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
-import io.omnipaxos.internal.overview.Overview;
+import io.omnipaxos.internal.operations.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.internal.operations.overview.Overview;
 import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.OnLeaderElected;

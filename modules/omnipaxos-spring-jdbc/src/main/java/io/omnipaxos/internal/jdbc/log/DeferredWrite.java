@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jdbc.log;
 
-import io.omnipaxos.internal.database.DatabaseException;
+import io.omnipaxos.internal.log.database.DatabaseException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;

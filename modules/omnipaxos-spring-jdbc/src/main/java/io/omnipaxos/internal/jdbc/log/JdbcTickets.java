@@ -2,12 +2,12 @@ package io.omnipaxos.internal.jdbc.log;
 
 import static io.omnipaxos.internal.jdbc.StoredText.units;
 
-import io.omnipaxos.internal.database.DatabaseException;
 import io.omnipaxos.internal.jdbc.StoredText;
 import io.omnipaxos.internal.jdbc.TaggedSessions;
 import io.omnipaxos.internal.jdbc.TicketLocation;
-import io.omnipaxos.internal.tickets.TicketRow;
-import io.omnipaxos.internal.tickets.TicketTable;
+import io.omnipaxos.internal.log.database.DatabaseException;
+import io.omnipaxos.internal.node.tickets.TicketRow;
+import io.omnipaxos.internal.node.tickets.TicketTable;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

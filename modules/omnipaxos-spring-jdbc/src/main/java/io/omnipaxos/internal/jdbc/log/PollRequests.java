@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jdbc.log;
 
-import io.omnipaxos.internal.database.DatabaseException;
 import io.omnipaxos.internal.jdbc.Pools;
+import io.omnipaxos.internal.log.database.DatabaseException;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jdbc.log;
 
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.jdbc.SqlErrors;
-import io.omnipaxos.internal.prose.Sentences;
+import io.omnipaxos.internal.support.prose.Sentences;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.io.IOException;

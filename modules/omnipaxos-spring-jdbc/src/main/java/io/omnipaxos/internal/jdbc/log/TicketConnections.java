@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.jdbc.log;
 
-import io.omnipaxos.internal.database.DatabaseException;
 import io.omnipaxos.internal.jdbc.AutoCommit;
 import io.omnipaxos.internal.jdbc.DirectSource;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
@@ -8,6 +7,7 @@ import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.jdbc.SideConnections;
 import io.omnipaxos.internal.jdbc.SpareConnections;
 import io.omnipaxos.internal.jdbc.SqlErrors;
+import io.omnipaxos.internal.log.database.DatabaseException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.jobs.context;
 
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
@@ -8,11 +7,12 @@ import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.keys.KeyedOptions;
 import io.omnipaxos.internal.jobs.launch.KeyedCall;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.internal.node.KeepAlive;
-import io.omnipaxos.internal.node.NeverLeader;
-import io.omnipaxos.internal.timers.KeyedJobSettings;
-import io.omnipaxos.internal.timers.Timers;
-import io.omnipaxos.internal.transaction.CurrentTransaction;
+import io.omnipaxos.internal.spring.node.KeepAlive;
+import io.omnipaxos.internal.spring.node.NeverLeader;
+import io.omnipaxos.internal.spring.timers.KeyedJobSettings;
+import io.omnipaxos.internal.spring.timers.Timers;
+import io.omnipaxos.internal.spring.transaction.CurrentTransaction;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.scheduling.JobKey;
 import io.omnipaxos.spring.scheduling.KeyedJob;

@@ -31,11 +31,11 @@ final class ActiveRun {
     /**
      * Where a run gets its thread.
      *
-     * @param thread that waits for a run without a record, or {@link Input#NO_THREAD} until a claim is committed
+     * @param thread that waits for a run without a record, or {@link JobInput#NO_THREAD} until a claim is committed
      * @param isTimer whether that is the thread of Spring's own timer
      */
     record Source(long thread, boolean isTimer) {
-        static final Source AFTER_CLAIM = new Source(Input.NO_THREAD, false);
+        static final Source AFTER_CLAIM = new Source(JobInput.NO_THREAD, false);
     }
 
     /** @param timer null for a late call of a run whose timer is gone */

@@ -29,7 +29,7 @@ public record Assessment(
     /** Assesses a key from its record alone. Returns null unless it waits for a future time, and all its runs have reported their end. */
     public static @Nullable Assessment ofIdleKey(long now, JobRecord record, Schedule schedule) {
         ScheduleRecord known = record.schedule(schedule.key());
-        if (known == null || record.runs().stream().anyMatch(UnfinishedRuns::isUnreported)) {
+        if (known == null || record.runs().stream().anyMatch(AwaitedRuns::isUnreported)) {
             return null;
         }
         long next = schedule.expectedTime(record, known);
@@ -38,7 +38,7 @@ public record Assessment(
                 : null;
     }
 
-    /** Returns from when the oldest unfinished one of these runs takes unusually long, or {@link Schedule#NEVER}. */
+    /** Returns from when the oldest of these runs that is in progress takes unusually long, or {@link Schedule#NEVER}. */
     public static long unusuallyLongFrom(List<RunRecord> runs) {
         return OverdueRule.unusuallyLongFrom(runs);
     }

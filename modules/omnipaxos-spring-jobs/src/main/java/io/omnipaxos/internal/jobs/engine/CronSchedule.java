@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jobs.engine;
 
 import io.omnipaxos.internal.service.job.JobCommand.Declared;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.RunRecord.Trigger;

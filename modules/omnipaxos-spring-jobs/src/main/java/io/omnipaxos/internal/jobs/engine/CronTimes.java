@@ -4,7 +4,7 @@ import static io.omnipaxos.internal.jobs.engine.Schedule.LONG_AGO;
 import static io.omnipaxos.internal.jobs.engine.Schedule.NEVER;
 
 import io.omnipaxos.internal.jobs.engine.Schedule.Adjustment;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.ScheduleRecord;

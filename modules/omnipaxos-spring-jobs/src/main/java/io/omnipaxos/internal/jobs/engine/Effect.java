@@ -23,9 +23,9 @@ public sealed interface Effect
                 Effect.ChangeRun,
                 Effect.Answer,
                 Effect.TryLate,
-                Notice {
+                JobNotice {
 
-    /** Asks for an {@link Input.Tick}. */
+    /** Asks for an {@link JobInput.Tick}. */
     record WakeAt(long time) implements Effect {
         public static final WakeAt NOW = new WakeAt(Long.MIN_VALUE);
         public static final WakeAt NEXT_TICK = new WakeAt(Schedule.LONG_AGO);
@@ -34,7 +34,7 @@ public sealed interface Effect
     // The log and the leadership
 
     /**
-     * Answered with {@link Input.Written}. A job has one at a time.
+     * Answered with {@link JobInput.Written}. A job has one at a time.
      *
      * @param hasEvents false if they do not wait for the log
      */
@@ -43,14 +43,14 @@ public sealed interface Effect
     /** Appends a command whose result does not matter. */
     record Announce(JobCommand command) implements Effect {}
 
-    /** Finds out whether the log is available, so that a sign of life could have followed the given one. Answered with {@link Input.LogRead}. */
+    /** Finds out whether the log is available, so that a sign of life could have followed the given one. Answered with {@link JobInput.LogRead}. */
     record ReadLog(Turn run, long signedAt) implements Effect {}
 
-    /** Appends commands that change nothing. Answered with {@link Input.Padded}. */
+    /** Appends commands that change nothing. Answered with {@link JobInput.Padded}. */
     record PadLog(long entries) implements Effect {}
 
     /**
-     * Ends a token, and asks for a higher one. Answered with {@link Input.Renewed}.
+     * Ends a token, and asks for a higher one. Answered with {@link JobInput.Renewed}.
      *
      * @param elsewhere whether to offer the leadership to another node
      */
@@ -62,7 +62,7 @@ public sealed interface Effect
     // Threads
 
     /**
-     * Answered with {@link Input.ThreadReady} or {@link Input.ThreadGone}. The timer keeps its place in the queue until it withdraws.
+     * Answered with {@link JobInput.ThreadReady} or {@link JobInput.ThreadGone}. The timer keeps its place in the queue until it withdraws.
      *
      * @param due decides the order of the queue
      */
@@ -79,7 +79,7 @@ public sealed interface Effect
 
     // Runs
 
-    /** Makes handovers wait for the run, if the leadership still has the run's token. Answered with {@link Input.Admitted}. */
+    /** Makes handovers wait for the run, if the leadership still has the run's token. Answered with {@link JobInput.Admitted}. */
     record Admit(RunRef run) implements Effect {}
 
     /** The thread calls the method. */
@@ -89,9 +89,9 @@ public sealed interface Effect
     record Stop(RunRef run, Outcome reason) implements Effect {}
 
     /** Tells a run with an external lock what became of its start. It is refused if another run has had its time. */
-    record Answer(RunRef run, Input.Written start) implements Effect {}
+    record Answer(RunRef run, JobInput.Written start) implements Effect {}
 
-    /** Tries an external lock for a past time, if there is a thread by the deadline. Answered with {@link Input.LockTried}. */
+    /** Tries an external lock for a past time, if there is a thread by the deadline. Answered with {@link JobInput.LockTried}. */
     record TryLate(int timer, long time, long deadline) implements Effect {}
 
     record ChangeRun(RunRef run, Action action) implements Effect {}

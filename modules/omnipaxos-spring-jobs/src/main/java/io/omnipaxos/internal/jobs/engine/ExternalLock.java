@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
-import io.omnipaxos.internal.names.ReservedNames;
+import io.omnipaxos.internal.spring.names.ReservedNames;
 import io.omnipaxos.service.job.RunRecord;
 import java.util.function.LongSupplier;
 

@@ -4,7 +4,7 @@ import io.omnipaxos.internal.jobs.engine.Schedule.Adjustment;
 import io.omnipaxos.internal.jobs.engine.Schedule.Context;
 import io.omnipaxos.internal.jobs.engine.SharedTimes.Other;
 import io.omnipaxos.internal.service.job.JobCommand.Declared;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.ScheduleRecord;

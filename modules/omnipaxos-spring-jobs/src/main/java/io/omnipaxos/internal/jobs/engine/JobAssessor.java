@@ -14,7 +14,7 @@ final class JobAssessor {
     private final Step step;
     private final JobLeadership tenure;
     private final JobRuns runs;
-    private final UnfinishedRuns unfinished;
+    private final AwaitedRuns awaited;
     private final @Nullable ObservedRuns observed;
     private final JobPlanner planner;
     private final OverdueRule rule;
@@ -27,7 +27,7 @@ final class JobAssessor {
             Step step,
             JobLeadership tenure,
             JobRuns runs,
-            UnfinishedRuns unfinished,
+            AwaitedRuns awaited,
             @Nullable ObservedRuns observed,
             JobPlanner planner,
             OverdueRule rule,
@@ -35,7 +35,7 @@ final class JobAssessor {
         this.step = step;
         this.tenure = tenure;
         this.runs = runs;
-        this.unfinished = unfinished;
+        this.awaited = awaited;
         this.observed = observed;
         this.planner = planner;
         this.rule = rule;
@@ -65,7 +65,7 @@ final class JobAssessor {
     Assessment assess() {
         JobRecord record = step.view().record();
         List<RunRecord> latest = latestRuns(record);
-        Assessment.Wait wait = unfinished.describe(record);
+        Assessment.Wait wait = awaited.describe(record);
         Assessment.Delay delay = observe() || tenure.isAdmitting() ? rule.apply(record, latest, watched, wait) : null;
         List<JobTimer> declared = timers.isEmpty() ? watched : timers;
         long next = Schedule.NEVER;
@@ -91,7 +91,7 @@ final class JobAssessor {
     private List<RunRecord> latestRuns(JobRecord record) {
         List<RunRecord> latest = new ArrayList<>(record.runs());
         boolean added = latest.addAll(runs.unrecorded(tenure.token()));
-        for (RunRecord living : unfinished.living(record)) {
+        for (RunRecord living : awaited.living(record)) {
             if (latest.stream().noneMatch(run -> run.isRunning() && run.id().equals(living.id()))) {
                 latest.removeIf(run -> run.id().equals(living.id()));
                 added = latest.add(living);

@@ -94,7 +94,7 @@ public final class JobTimeouts {
 
     private void stop(ActiveRun run, Outcome reason) {
         run.stop(step.view().nanos());
-        step.emit(new Notice.RunStopped(run.ref(), reason, !runs.abandoned().isEmpty()));
+        step.emit(new JobNotice.RunStopped(run.ref(), reason, !runs.abandoned().isEmpty()));
         step.emit(new Effect.Stop(run.ref(), reason));
     }
 
@@ -117,7 +117,7 @@ public final class JobTimeouts {
     /** The job waits for such a run. A later handover does not, if an earlier one has already interrupted it. */
     private void followWithoutToken(ActiveRun run) {
         if (run.outliveToken()) {
-            step.emit(new Notice.RunOutlivesToken(run.ref(), run.wasInterrupted()));
+            step.emit(new JobNotice.RunOutlivesToken(run.ref(), run.wasInterrupted()));
         }
         if (run.wasInterrupted()) {
             step.change(run, Effect.Action.RELEASE_NESTED);
@@ -127,13 +127,13 @@ public final class JobTimeouts {
 
     private void abandon(ActiveRun run) {
         run.giveUp();
-        step.emit(new Notice.RunAbandoned(run.ref()));
+        step.emit(new JobNotice.RunAbandoned(run.ref()));
         step.change(run, Effect.Action.ABANDON);
         step.change(run, Effect.Action.RELEASE_NESTED);
         if (allowsRun()) {
             tenure.retire(run.token());
         } else {
-            step.emit(new Notice.TooManyAbandoned(abandoned()));
+            step.emit(new JobNotice.TooManyAbandoned(abandoned()));
             tenure.retireToOtherNode(tenure.isAdmitting() ? tenure.token() : run.token());
         }
     }

@@ -14,7 +14,7 @@ final class JobWriter {
     private final Step step;
     private long sequence;
     private @Nullable JobCommand pending;
-    private List<Notice> ifAccepted = List.of();
+    private List<JobNotice> ifAccepted = List.of();
     private boolean failing;
 
     JobWriter(Step step, DormantJob past) {
@@ -58,7 +58,7 @@ final class JobWriter {
     }
 
     /** @param notices emitted if the log accepts the command */
-    void write(JobCommand command, List<Notice> notices) {
+    void write(JobCommand command, List<JobNotice> notices) {
         pending = command;
         ifAccepted = notices;
         send();
@@ -85,11 +85,11 @@ final class JobWriter {
     }
 
     /** Returns the command that has ended. */
-    JobCommand written(Input.Written result) {
+    JobCommand written(JobInput.Written result) {
         JobCommand command = Objects.requireNonNull(pending);
         pending = null;
-        failing = result == Input.Written.UNKNOWN;
-        if (result == Input.Written.ACCEPTED) {
+        failing = result == JobInput.Written.UNKNOWN;
+        if (result == JobInput.Written.ACCEPTED) {
             ifAccepted.forEach(step::emit);
         }
         return command;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs.engine;
 
 import static io.omnipaxos.internal.jobs.engine.Schedule.LONG_AGO;
 
-import io.omnipaxos.internal.jobs.engine.Input.LockTried.Result;
+import io.omnipaxos.internal.jobs.engine.JobInput.LockTried.Result;
 import io.omnipaxos.internal.jobs.engine.Schedule.Adjustment;
 import io.omnipaxos.internal.jobs.engine.Schedule.Context;
 import io.omnipaxos.service.job.JobRecord;
@@ -54,7 +54,7 @@ final class LockAttempts {
         this.registeredAt = registeredAt;
     }
 
-    void ended(Input.LockTried attempt, ExternalLock lock, ObservedRuns observed) {
+    void ended(JobInput.LockTried attempt, ExternalLock lock, ObservedRuns observed) {
         long now = step.view().now();
         late = attempt.late() ? LONG_AGO : late;
         if (!attempt.decided()) {
@@ -74,7 +74,7 @@ final class LockAttempts {
     }
 
     /** Without a minimum duration, the lock alone lets a slower node repeat a short run, and a method with local state may depend on that. */
-    private void countLeftOut(Input.LockTried attempt, ObservedRuns observed) {
+    private void countLeftOut(JobInput.LockTried attempt, ObservedRuns observed) {
         View view = step.view();
         if (attempt.result() == Result.RAN) {
             leftOutSinceRun = 0;
@@ -86,7 +86,7 @@ final class LockAttempts {
                         .anyMatch(run -> run.claim().node() != view.pid())) {
             leftOut = attempt.time();
             if (++leftOutSinceRun == LEFT_OUT_THRESHOLD) {
-                step.emit(new Notice.TimesLeftOut(leftOutSinceRun));
+                step.emit(new JobNotice.TimesLeftOut(leftOutSinceRun));
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
-import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.spring.outcome.RunFacts;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

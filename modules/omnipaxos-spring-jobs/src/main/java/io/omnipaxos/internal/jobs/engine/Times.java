@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import java.time.ZoneId;
 
 /** The times of a cron expression in a zone. */

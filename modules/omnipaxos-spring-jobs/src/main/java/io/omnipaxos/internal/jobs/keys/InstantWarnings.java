@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs.keys;
 
 import io.omnipaxos.internal.jobs.engine.InstantSchedule;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import java.time.Instant;
 import java.util.ArrayList;

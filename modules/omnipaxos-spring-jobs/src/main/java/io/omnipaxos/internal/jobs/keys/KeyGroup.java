@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs.keys;
 
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
-import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.JobAdoption;
+import io.omnipaxos.internal.jobs.engine.JobInput;
 import io.omnipaxos.internal.jobs.engine.JobPolicy;
 import io.omnipaxos.internal.jobs.engine.RequestOnlySchedule;
 import io.omnipaxos.internal.jobs.engine.Schedule;
@@ -14,9 +14,9 @@ import io.omnipaxos.internal.jobs.runtime.JobScope;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
 import io.omnipaxos.internal.jobs.runtime.JobTicker;
 import io.omnipaxos.internal.jobs.runtime.TimerBinding;
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.internal.leadership.tenure.LeadershipView;
+import io.omnipaxos.internal.support.keys.DynamicNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -240,7 +240,7 @@ public final class KeyGroup {
             cancel();
             follow(listed);
             if (!LeadershipView.of(leadership).admitsWork()) {
-                job.submit(new Input.Tick());
+                job.submit(new JobInput.Tick());
             }
         }
 

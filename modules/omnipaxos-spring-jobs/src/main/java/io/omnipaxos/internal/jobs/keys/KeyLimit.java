@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.keys;
 
-import io.omnipaxos.internal.heap.HeapBudget;
+import io.omnipaxos.internal.support.heap.HeapBudget;
 import io.omnipaxos.service.job.JobRecord;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.jobs.keys;
 
-import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.internal.support.concurrent.Interrupter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

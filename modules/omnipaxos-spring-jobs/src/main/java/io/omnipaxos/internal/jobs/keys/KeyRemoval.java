@@ -2,9 +2,9 @@ package io.omnipaxos.internal.jobs.keys;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.service.job.JobCommand;
+import io.omnipaxos.internal.support.keys.DynamicNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RerunState;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.omnipaxos.internal.jobs.keys;
 
-import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.jobs.runtime.RunError;
-import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.prose.Sentences;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
+import io.omnipaxos.internal.support.keys.KeyNames;
+import io.omnipaxos.internal.support.prose.Sentences;
 import io.omnipaxos.service.job.RunRecord;
 import java.time.Clock;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jobs.launch;
 
-import io.omnipaxos.internal.timers.CronRule;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.CronRule;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;

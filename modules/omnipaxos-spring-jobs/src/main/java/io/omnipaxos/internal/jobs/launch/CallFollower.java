@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.jobs.launch;
 
-import io.omnipaxos.internal.async.Execution;
-import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
-import io.omnipaxos.internal.timers.TimerCalls;
+import io.omnipaxos.internal.spring.async.Execution;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
+import io.omnipaxos.internal.spring.timers.TimerCalls;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;

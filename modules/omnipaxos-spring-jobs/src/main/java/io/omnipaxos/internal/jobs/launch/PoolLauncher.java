@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs.launch;
 
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.engine.JobTimeouts;
 import io.omnipaxos.internal.jobs.runtime.Launcher;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

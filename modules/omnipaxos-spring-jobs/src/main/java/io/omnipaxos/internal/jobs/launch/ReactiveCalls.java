@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs.launch;
 
-import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
-import io.omnipaxos.internal.propagation.WorkContextAccessor;
+import io.omnipaxos.internal.spring.guard.leaderonly.CallObserver;
+import io.omnipaxos.internal.spring.propagation.WorkContextAccessor;
 import io.omnipaxos.leadership.WorkContext;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs.launch;
 
-import io.omnipaxos.internal.call.Continuation;
-import io.omnipaxos.internal.call.JobRun;
-import io.omnipaxos.internal.fencing.HandlerFencing;
+import io.omnipaxos.internal.jdbc.fencing.HandlerFencing;
+import io.omnipaxos.internal.spring.call.Continuation;
+import io.omnipaxos.internal.spring.call.JobRun;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.scheduling.KeyedJobOptions;
 import java.util.function.BiConsumer;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.keys.CauseSignature;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RerunState;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jobs.report;
 
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import io.omnipaxos.spring.scheduling.JobEvent;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

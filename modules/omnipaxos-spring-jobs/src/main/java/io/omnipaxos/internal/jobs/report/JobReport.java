@@ -7,7 +7,7 @@ import io.omnipaxos.internal.jobs.report.Problems.Kind;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.internal.service.job.OpenTimes;
-import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.spring.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;

@@ -1,13 +1,13 @@
 package io.omnipaxos.internal.jobs.report;
 
-import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.engine.Assessment.Delay;
-import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.JobInput;
 import io.omnipaxos.internal.jobs.engine.JobMachine;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import java.time.Duration;
@@ -198,7 +198,7 @@ final class JobWatch {
         if (reason == Reason.SCHEDULER_BUSY && !isKey && job.isRejected(delay.timer())) {
             reason = Reason.SCHEDULER_REJECTS;
         } else if (delay.cancelled()) {
-            job.submit(new Input.Removed(delay.timer()));
+            job.submit(new JobInput.Removed(delay.timer()));
             return;
         }
         String detail = switch (reason) {

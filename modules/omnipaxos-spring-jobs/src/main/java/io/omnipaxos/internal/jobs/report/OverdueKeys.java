@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import java.util.EnumMap;

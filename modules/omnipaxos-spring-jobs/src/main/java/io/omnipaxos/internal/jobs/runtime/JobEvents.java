@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.jobs.runtime;
 
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.internal.service.job.OpenTimes;
+import io.omnipaxos.internal.support.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.runtime;
 
-import io.omnipaxos.internal.jobs.engine.Notice;
+import io.omnipaxos.internal.jobs.engine.JobNotice;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import java.util.function.Function;
@@ -13,7 +13,7 @@ public interface JobObserver {
      *
      * @param runs finds the run that the notice concerns
      */
-    void notice(Job job, Notice notice, Function<RunRef, Run> runs);
+    void notice(Job job, JobNotice notice, Function<RunRef, Run> runs);
 
     /**
      * A job has taken a step.

@@ -2,8 +2,8 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.View;
+import io.omnipaxos.internal.leadership.work.WorkOwner;
 import io.omnipaxos.internal.service.job.JobService;
-import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.runtime;
 
-import io.omnipaxos.internal.prose.Escapes;
+import io.omnipaxos.internal.support.prose.Escapes;
 
 /** Makes keys fit for the log and for records. */
 public final class KeyText {

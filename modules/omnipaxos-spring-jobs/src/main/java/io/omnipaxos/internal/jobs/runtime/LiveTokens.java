@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs.runtime;
 
-import io.omnipaxos.internal.keys.DynamicNames;
-import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.service.job.JobService;
+import io.omnipaxos.internal.spring.names.LeadershipResolver;
+import io.omnipaxos.internal.support.keys.DynamicNames;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;

@@ -1,13 +1,13 @@
 package io.omnipaxos.internal.jobs.runtime;
 
-import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
-import io.omnipaxos.internal.jobs.engine.Input;
-import io.omnipaxos.internal.jobs.engine.Input.LockTried.Result;
-import io.omnipaxos.internal.jobs.engine.Input.Written;
+import io.omnipaxos.internal.jobs.engine.JobInput;
+import io.omnipaxos.internal.jobs.engine.JobInput.LockTried.Result;
+import io.omnipaxos.internal.jobs.engine.JobInput.Written;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import java.lang.reflect.Method;
@@ -116,7 +116,7 @@ public final class LockAttempt implements JobWork {
 
     private void changed() {
         if (run.state().isOver()) {
-            job.submit(new Input.LockTried(ref.timer(), time(), isLate(), result()));
+            job.submit(new JobInput.LockTried(ref.timer(), time(), isLate(), result()));
             // A late attempt is repeated until its time is reported as missed.
             if (taken.get() || (run.failure() != null && !isLate())) {
                 job.changed(ref, run);
@@ -174,7 +174,8 @@ public final class LockAttempt implements JobWork {
             boolean asks = schedule instanceof CronSchedule && !expectsSeveralCalls && !hasSeveralCalls();
             job.submit(
                     run,
-                    new Input.LockTaken(ref, schedule, claim(time(), ref.claim().startedAt(), calls.get()), asks));
+                    new JobInput.LockTaken(
+                            ref, schedule, claim(time(), ref.claim().startedAt(), calls.get()), asks));
             if (asks) {
                 job.ticker().patience().awaitWrite(answer);
                 leftOut = answer.getNow(Written.UNKNOWN) == Written.REFUSED && !hasSeveralCalls();

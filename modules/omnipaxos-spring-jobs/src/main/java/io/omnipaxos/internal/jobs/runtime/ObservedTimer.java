@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
-import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.JobInput;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -74,7 +74,7 @@ final class ObservedTimer {
             Launcher.Launch _ =
                     timer.task().launcher().launch(() -> attempt.get().proceed(), () -> {});
         } catch (RejectedExecutionException shutDown) {
-            job.submit(new Input.LockTried(timer.id(), time, true, Input.LockTried.Result.UNDECIDED));
+            job.submit(new JobInput.LockTried(timer.id(), time, true, JobInput.LockTried.Result.UNDECIDED));
         }
     }
 }

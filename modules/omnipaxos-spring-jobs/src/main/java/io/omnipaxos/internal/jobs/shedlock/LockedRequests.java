@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import java.sql.SQLException;
@@ -45,7 +45,7 @@ record LockedRequests(String job, NodeJobs node, AdoptedLock lock, ExternalLock 
     /** A request waits for a run in progress. Another caller may soon release the lock, so one extra run is left to try it. */
     private long lockedUntil(boolean rerun) {
         List<RunRecord> runs = node.find(job).map(JobStatus::runs).orElse(List.of());
-        LockTable table = lock.table();
+        ShedLockTable table = lock.table();
         try {
             if (table == null) {
                 long until = runs.stream()

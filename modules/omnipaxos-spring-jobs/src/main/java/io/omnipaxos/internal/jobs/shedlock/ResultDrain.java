@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
 import io.omnipaxos.internal.jobs.NodeJobs;
-import io.omnipaxos.internal.node.AbstractLifecycle;
+import io.omnipaxos.internal.spring.node.AbstractLifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

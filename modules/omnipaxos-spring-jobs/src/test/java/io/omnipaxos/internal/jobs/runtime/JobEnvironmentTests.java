@@ -7,11 +7,11 @@ import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.times;
 
-import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.guard.LeaderOnlyCalls;
-import io.omnipaxos.internal.runtime.ServiceLog;
+import io.omnipaxos.internal.node.runtime.ServiceLog;
+import io.omnipaxos.internal.protocol.directory.NodeDirectory;
 import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.internal.service.job.JobService;
+import io.omnipaxos.internal.spring.guard.leaderonly.LeaderOnlyCalls;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;

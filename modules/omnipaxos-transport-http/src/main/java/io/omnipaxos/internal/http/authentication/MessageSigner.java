@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While one secret takes the place of another there are two, and everything is signed under both: two nodes understand
  * each other if they have one secret in common. So a cluster can be given a new one node by node.
  *
- * <p>No clock is involved: that a request is new is known from its counter within a session, see {@link PeerSessions};
+ * <p>No clock is involved: that a request is new is known from its counter within a session, see {@link SenderSessions};
  * an answer is bound to its request, so that no other answer can stand in for it. Safe for use by any thread.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc2104">RFC 2104</a>

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.http.client;
 
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.http.connection.HostLookup;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.http.client;
 
 import io.omnipaxos.http.authentication.PeerTls;
 import io.omnipaxos.internal.http.connection.OutgoingConnection.ConnectTimeoutException;
-import io.omnipaxos.internal.prose.PeerErrors;
+import io.omnipaxos.internal.support.prose.PeerErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;

@@ -9,7 +9,7 @@ import io.omnipaxos.internal.http.connection.Origin;
 import io.omnipaxos.internal.http.connection.OutgoingConnection;
 import io.omnipaxos.internal.http.protocol.MessageCodec;
 import io.omnipaxos.internal.http.protocol.PeerHeaders;
-import io.omnipaxos.internal.http.protocol.Problem;
+import io.omnipaxos.internal.http.protocol.PeerProblem;
 import io.omnipaxos.internal.http.protocol.RequestIdentity;
 import io.omnipaxos.internal.http.stream.ReversedStreams;
 import java.io.IOException;
@@ -356,7 +356,8 @@ final class PeerHttp implements AutoCloseable {
     }
 
     private static PeerFailure refusal(Answer answer, URI address) {
-        String detail = answer.contentType.startsWith(Problem.CONTENT_TYPE) ? Problem.detailOf(answer.body) : null;
+        String detail =
+                answer.contentType.startsWith(PeerProblem.CONTENT_TYPE) ? PeerProblem.detailOf(answer.body) : null;
         if (detail == null) {
             return PeerFailure.unreachable(answer.status + ": " + likelyCause(answer) + ": " + address);
         }

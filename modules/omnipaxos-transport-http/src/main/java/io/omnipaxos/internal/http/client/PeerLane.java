@@ -1,11 +1,11 @@
 package io.omnipaxos.internal.http.client;
 
 import io.omnipaxos.http.settings.HttpTransportSettings;
-import io.omnipaxos.internal.concurrent.Backoff;
 import io.omnipaxos.internal.http.connection.OutgoingConnection;
 import io.omnipaxos.internal.http.protocol.Batch;
 import io.omnipaxos.internal.http.protocol.Lane;
 import io.omnipaxos.internal.http.support.TransportTasks;
+import io.omnipaxos.internal.support.concurrent.Backoff;
 import io.omnipaxos.message.Envelope;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.internal.http.protocol.Batch;
 import io.omnipaxos.internal.http.protocol.Lane;
 import io.omnipaxos.internal.http.protocol.MessageSize;
-import io.omnipaxos.internal.prose.PeerErrors;
+import io.omnipaxos.internal.support.prose.PeerErrors;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.transport.PeerConnection;
 import java.time.Duration;

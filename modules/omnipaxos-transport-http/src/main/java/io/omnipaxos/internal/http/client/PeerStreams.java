@@ -1,7 +1,6 @@
 package io.omnipaxos.internal.http.client;
 
 import io.omnipaxos.http.settings.HttpTransportSettings;
-import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.http.protocol.Batch;
 import io.omnipaxos.internal.http.protocol.Frame;
 import io.omnipaxos.internal.http.protocol.Lane;
@@ -10,6 +9,7 @@ import io.omnipaxos.internal.http.protocol.RequestIdentity;
 import io.omnipaxos.internal.http.stream.ReversedStreams;
 import io.omnipaxos.internal.http.stream.StreamOutput;
 import io.omnipaxos.internal.http.support.TransportTasks;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import io.omnipaxos.message.Envelope;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.http.client;
 
-import io.omnipaxos.internal.concurrent.Backoff;
+import io.omnipaxos.internal.support.concurrent.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

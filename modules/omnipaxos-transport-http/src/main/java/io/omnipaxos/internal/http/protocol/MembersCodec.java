@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.http.protocol;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.internal.cbor.CborWriter;
-import io.omnipaxos.internal.wire.EntryReader;
-import io.omnipaxos.internal.wire.EntryWriter;
+import io.omnipaxos.internal.protocol.cbor.CborWriter;
+import io.omnipaxos.internal.protocol.wire.EntryDecoder;
+import io.omnipaxos.internal.protocol.wire.EntryEncoder;
 
 /** The question of a joining node for the members, and its answer, as CBOR. Safe for use by any thread. */
 public final class MembersCodec {
@@ -43,7 +43,7 @@ public final class MembersCodec {
     public byte[] encode(Answer answer) {
         CborWriter out =
                 new CborWriter().map().text("cluster", answer.cluster()).number("from", answer.from());
-        return EntryWriter.configuration(out, "configuration", answer.configuration())
+        return EntryEncoder.configuration(out, "configuration", answer.configuration())
                 .end()
                 .toByteArray();
     }
@@ -71,7 +71,7 @@ public final class MembersCodec {
                 body,
                 maxBytes,
                 in -> new Answer(
-                        in.text("cluster"), in.number("from"), in.map("configuration", EntryReader::configuration)),
+                        in.text("cluster"), in.number("from"), in.map("configuration", EntryDecoder::configuration)),
                 "the body is not a membership response");
     }
 }

@@ -1,12 +1,12 @@
 package io.omnipaxos.internal.http.protocol;
 
-import io.omnipaxos.internal.cbor.CborException;
-import io.omnipaxos.internal.cbor.CborFields;
-import io.omnipaxos.internal.cbor.CborReader;
-import io.omnipaxos.internal.cbor.CborWriter;
-import io.omnipaxos.internal.wire.MessageReader;
-import io.omnipaxos.internal.wire.MessageWriter;
-import io.omnipaxos.internal.wire.UnknownKindException;
+import io.omnipaxos.internal.protocol.cbor.CborException;
+import io.omnipaxos.internal.protocol.cbor.CborFields;
+import io.omnipaxos.internal.protocol.cbor.CborReader;
+import io.omnipaxos.internal.protocol.cbor.CborWriter;
+import io.omnipaxos.internal.protocol.wire.MessageReader;
+import io.omnipaxos.internal.protocol.wire.MessageWriter;
+import io.omnipaxos.internal.protocol.wire.UnknownKindException;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.node.ElectionAlgorithm;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.http.protocol;
 
-import io.omnipaxos.internal.directory.MembershipReport;
-import io.omnipaxos.internal.directory.NodeProfile;
-import io.omnipaxos.internal.wire.EntryEncoding;
+import io.omnipaxos.internal.protocol.directory.MembershipReport;
+import io.omnipaxos.internal.protocol.directory.NodeProfile;
+import io.omnipaxos.internal.protocol.wire.EntryEncoding;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.StopSign;
 import io.omnipaxos.message.LearningMessage.Announcement;

@@ -31,7 +31,7 @@
  * {@code election} unless it is Ballot Leader Election. Each element of {@code messages} is a map with
  * {@code configuration} (its number), {@code body}, and optionally {@code origin} (the cluster identity).
  * {@code body} is a byte string that contains one message: a CBOR map with its {@code type} and the fields that
- * {@code io.omnipaxos.internal.wire.MessageWriter} writes.
+ * {@code io.omnipaxos.internal.protocol.wire.MessageWriter} writes.
  *
  * <h2>Frames</h2>
  *
@@ -47,7 +47,7 @@
  * <p>A list of messages is
  * a CBOR map whose list {@code m} holds the messages, with {@code c}, {@code b} and {@code o} in place of
  * {@code configuration}, {@code body} and {@code origin}. A message's log entries are packed into one byte string:
- * for each a 4-byte length and its {@code io.omnipaxos.internal.wire.EntryEncoding}.
+ * for each a 4-byte length and its {@code io.omnipaxos.internal.protocol.wire.EntryEncoding}.
  *
  * <h2>Reversed streams</h2>
  *

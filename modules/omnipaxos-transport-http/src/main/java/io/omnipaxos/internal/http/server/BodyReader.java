@@ -2,7 +2,7 @@ package io.omnipaxos.internal.http.server;
 
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.internal.http.protocol.FrameReader;
-import io.omnipaxos.internal.http.protocol.Problem;
+import io.omnipaxos.internal.http.protocol.PeerProblem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -84,7 +84,7 @@ final class BodyReader {
                 }
                 checkSize(size);
                 if (nanoTime.getAsLong() - started > settings.requestTimeout().toNanos()) {
-                    throw new RefusedException(Problem.tooSlow(), "");
+                    throw new RefusedException(PeerProblem.tooSlow(), "");
                 }
             }
             return Arrays.copyOf(body, size);
@@ -107,8 +107,8 @@ final class BodyReader {
             }
             if (sender == Sender.SUSPECT) {
                 throw new RefusedException(
-                        Problem.TOO_MANY_REQUESTS,
-                        Problem.TOO_MANY_TITLE,
+                        PeerProblem.TOO_MANY_REQUESTS,
+                        PeerProblem.TOO_MANY_TITLE,
                         "too many requests from this address were refused, so large ones are not read");
             }
             holdsPermit = strangers.tryAcquire();

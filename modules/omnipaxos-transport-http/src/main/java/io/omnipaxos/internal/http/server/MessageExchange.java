@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.http.server;
 
-import io.omnipaxos.internal.http.authentication.PeerSessions;
+import io.omnipaxos.internal.http.authentication.SenderSessions;
 import io.omnipaxos.internal.http.protocol.Batch;
 import io.omnipaxos.internal.http.protocol.MalformedBodyException;
 import io.omnipaxos.internal.http.protocol.MessageCodec;
@@ -15,7 +15,7 @@ import java.util.List;
  * @param boot names this start of the transport
  */
 record MessageExchange(
-        SenderChecks checks, MessageCodec codec, PeerSessions sessions, String boot, PeerEndpoint.Inbound inbound) {
+        SenderChecks checks, MessageCodec codec, SenderSessions sessions, String boot, PeerEndpoint.Inbound inbound) {
 
     /**
      * Answers a request whose sender is proven.

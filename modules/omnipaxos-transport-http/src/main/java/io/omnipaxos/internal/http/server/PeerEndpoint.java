@@ -3,7 +3,7 @@ package io.omnipaxos.internal.http.server;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.internal.http.authentication.MessageSigner;
-import io.omnipaxos.internal.http.authentication.PeerSessions;
+import io.omnipaxos.internal.http.authentication.SenderSessions;
 import io.omnipaxos.internal.http.protocol.Batch;
 import io.omnipaxos.internal.http.protocol.Lane;
 import io.omnipaxos.internal.http.protocol.MalformedBodyException;
@@ -11,8 +11,8 @@ import io.omnipaxos.internal.http.protocol.MembersCodec;
 import io.omnipaxos.internal.http.protocol.MessageCodec;
 import io.omnipaxos.internal.http.protocol.OtherElectionException;
 import io.omnipaxos.internal.http.protocol.PeerHeaders;
+import io.omnipaxos.internal.http.protocol.PeerProblem;
 import io.omnipaxos.internal.http.protocol.PeerService;
-import io.omnipaxos.internal.http.protocol.Problem;
 import io.omnipaxos.internal.http.protocol.RequestIdentity;
 import io.omnipaxos.internal.http.stream.ReversedStreams;
 import io.omnipaxos.message.Envelope;
@@ -51,10 +51,10 @@ public final class PeerEndpoint {
     private final HttpTransportSettings settings;
     private final MembersCodec membersCodec;
     private final @Nullable MessageSigner signer;
-    private final PeerSessions sessions = new PeerSessions();
+    private final SenderSessions sessions = new SenderSessions();
 
     /** Apart, as a node that asks whom it is to join is no other start of that node for those who send messages. */
-    private final PeerSessions sessionsOfJoining = new PeerSessions();
+    private final SenderSessions sessionsOfJoining = new SenderSessions();
 
     private final StreamConnections connections = new StreamConnections();
     private final BodyReader bodies;
@@ -132,7 +132,7 @@ public final class PeerEndpoint {
 
     /** Answers a request for anything else, on a port where there is nothing else. */
     public PeerAnswer elsewhere(@Nullable InetAddress remote) {
-        return unread(remote, Problem.of(404, "Not Found", "only other nodes of the cluster are served here"));
+        return unread(remote, PeerProblem.of(404, "Not Found", "only other nodes of the cluster are served here"));
     }
 
     /** Answers what is no proper HTTP. */
@@ -140,14 +140,14 @@ public final class PeerEndpoint {
         String title = EnglishReasonPhraseCatalog.INSTANCE.getReason(status, Locale.ENGLISH);
         return unread(
                 remote,
-                Problem.of(
+                PeerProblem.of(
                         status,
                         Objects.requireNonNullElse(title, "Bad Request"),
                         "the request is not valid or supported HTTP"));
     }
 
-    private PeerAnswer unread(@Nullable InetAddress remote, Problem refusal) {
-        Problem problem = counted(remote, refusal);
+    private PeerAnswer unread(@Nullable InetAddress remote, PeerProblem refusal) {
+        PeerProblem problem = counted(remote, refusal);
         return new PeerAnswer(problem.status(), headersOf(problem), problem.toJson(), false);
     }
 
@@ -159,30 +159,33 @@ public final class PeerEndpoint {
         } catch (RefusedException refused) {
             return exchange.refused(refused.problem(), refused.session());
         } catch (SocketTimeoutException slow) {
-            return exchange.refused(Problem.tooSlow(), "");
+            return exchange.refused(PeerProblem.tooSlow(), "");
         } catch (IOException broken) {
-            return exchange.refused(Problem.of(400, "Bad Request", "the body ended before it was complete"), "");
+            return exchange.refused(PeerProblem.of(400, "Bad Request", "the body ended before it was complete"), "");
         } catch (RuntimeException unexpected) {
             logger.error("Node {}: a request of a peer failed", settings.pid(), unexpected);
-            return exchange.problem(Problem.of(500, "Internal Server Error", "the request failed on this node"), "");
+            return exchange.problem(
+                    PeerProblem.of(500, "Internal Server Error", "the request failed on this node"), "");
         }
     }
 
     /** What is answered to a stranger: that, or that it was refused too often. */
-    private Problem counted(@Nullable InetAddress remote, Problem problem) {
-        return refusals.count(remote, problem.status() + ": " + problem.detail()) ? Problem.tooMany(problem) : problem;
+    private PeerProblem counted(@Nullable InetAddress remote, PeerProblem problem) {
+        return refusals.count(remote, problem.status() + ": " + problem.detail())
+                ? PeerProblem.tooMany(problem)
+                : problem;
     }
 
-    private static Map<String, String> headersOf(Problem problem) {
+    private static Map<String, String> headersOf(PeerProblem problem) {
         Map<String, String> headers = new HashMap<>();
-        headers.put("Content-Type", Problem.CONTENT_TYPE);
+        headers.put("Content-Type", PeerProblem.CONTENT_TYPE);
         if (problem.status() == 405) {
             headers.put("Allow", "POST");
         }
         if (problem.status() == UPGRADE_REQUIRED) {
             headers.putAll(STREAM);
         }
-        if (problem.status() == Problem.TOO_MANY_REQUESTS) {
+        if (problem.status() == PeerProblem.TOO_MANY_REQUESTS) {
             headers.put("Retry-After", "1");
         }
         return headers;
@@ -359,7 +362,7 @@ public final class PeerEndpoint {
         }
 
         private BodyReader.Sender senderOf(RequestIdentity identity) {
-            PeerSessions known = request.service() == PeerService.MEMBERS ? sessionsOfJoining : sessions;
+            SenderSessions known = request.service() == PeerService.MEMBERS ? sessionsOfJoining : sessions;
             fromStranger = fromStranger && !known.isNamed(identity);
             if (!fromStranger) {
                 return BodyReader.Sender.KNOWN;
@@ -379,11 +382,11 @@ public final class PeerEndpoint {
             signedBy = identity;
         }
 
-        private PeerAnswer refused(Problem problem, String session) {
+        private PeerAnswer refused(PeerProblem problem, String session) {
             return problem(fromStranger ? counted(request.remote(), problem) : problem, session);
         }
 
-        private PeerAnswer problem(Problem problem, String session) {
+        private PeerAnswer problem(PeerProblem problem, String session) {
             return signed(problem.status(), headersOf(problem), problem.toJson(), session);
         }
 

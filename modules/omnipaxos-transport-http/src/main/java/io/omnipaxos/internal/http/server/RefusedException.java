@@ -1,13 +1,13 @@
 package io.omnipaxos.internal.http.server;
 
-import io.omnipaxos.internal.http.protocol.Problem;
+import io.omnipaxos.internal.http.protocol.PeerProblem;
 
 /** Ends the handling of a request with a problem. */
 final class RefusedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient Problem problem;
+    private final transient PeerProblem problem;
 
     /** The session that the sender shall use instead, or empty. */
     private final String session;
@@ -17,17 +17,17 @@ final class RefusedException extends Exception {
     }
 
     RefusedException(int status, String title, String detail, String session) {
-        this(Problem.of(status, title, detail), session);
+        this(PeerProblem.of(status, title, detail), session);
     }
 
-    RefusedException(Problem problem, String session) {
+    RefusedException(PeerProblem problem, String session) {
         // No stack trace: this is an answer, and anybody may cause it as often as he likes.
         super(problem.detail(), null, false, false);
         this.problem = problem;
         this.session = session;
     }
 
-    Problem problem() {
+    PeerProblem problem() {
         return problem;
     }
 

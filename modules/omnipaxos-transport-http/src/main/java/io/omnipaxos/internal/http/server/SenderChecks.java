@@ -1,14 +1,14 @@
 package io.omnipaxos.internal.http.server;
 
 import io.omnipaxos.http.settings.HttpTransportSettings;
-import io.omnipaxos.internal.http.authentication.PeerSessions;
+import io.omnipaxos.internal.http.authentication.SenderSessions;
 import io.omnipaxos.internal.http.protocol.RequestIdentity;
 
 /** Whether a request whose sender is proven is new, and comes from where it says. */
 record SenderChecks(HttpTransportSettings settings, boolean signed) {
 
     /** Before the body is decoded. What is not signed cannot be told from a repeated one, but TLS can. */
-    void checkNew(RequestIdentity identity, PeerSessions sessions) throws RefusedException {
+    void checkNew(RequestIdentity identity, SenderSessions sessions) throws RefusedException {
         if (identity.sender() == settings.pid()) {
             throw new RefusedException(
                     409,
@@ -19,12 +19,12 @@ record SenderChecks(HttpTransportSettings settings, boolean signed) {
         if (!signed) {
             return;
         }
-        PeerSessions.Verdict verdict = sessions.check(identity);
-        if (verdict instanceof PeerSessions.Verdict.Reopen reopen) {
+        SenderSessions.Verdict verdict = sessions.check(identity);
+        if (verdict instanceof SenderSessions.Verdict.Reopen reopen) {
             throw new RefusedException(
                     401, "Unauthorized", "send it again in the session named here", reopen.session());
         }
-        if (verdict instanceof PeerSessions.Verdict.Refused refused) {
+        if (verdict instanceof SenderSessions.Verdict.Refused refused) {
             throw new RefusedException(401, "Unauthorized", refused.reason());
         }
     }

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.http.support;
 
-import io.omnipaxos.internal.concurrent.Daemons;
+import io.omnipaxos.internal.support.concurrent.Daemons;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.omnipaxos.internal.http.authentication;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.omnipaxos.internal.http.authentication.PeerSessions.Verdict;
+import io.omnipaxos.internal.http.authentication.SenderSessions.Verdict;
 import io.omnipaxos.internal.http.protocol.Lane;
 import io.omnipaxos.internal.http.protocol.RequestIdentity;
 import org.openjdk.jcstress.annotations.Actor;
@@ -20,7 +20,7 @@ public final class PeerSessionsStress {
     /** A peer that has been asked for its session. */
     public abstract static class Opened {
 
-        private final PeerSessions sessions = new PeerSessions();
+        private final SenderSessions sessions = new SenderSessions();
         private final String session;
 
         Opened() {

@@ -20,7 +20,7 @@ import io.omnipaxos.http.Nodes;
 import io.omnipaxos.http.Nodes.Inbox;
 import io.omnipaxos.internal.http.protocol.Batch;
 import io.omnipaxos.internal.http.protocol.MessageCodec;
-import io.omnipaxos.internal.http.protocol.Problem;
+import io.omnipaxos.internal.http.protocol.PeerProblem;
 import io.omnipaxos.transport.PeerConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -147,7 +147,7 @@ class FaultyPeerTest {
         answer(aResponse()
                 .withStatus(status)
                 .withHeader("Content-Type", "application/problem+json")
-                .withBody(Problem.of(status, "Title", "these words").toJson()));
+                .withBody(PeerProblem.of(status, "Title", "these words").toJson()));
 
         assertThat(failure()).isEqualTo(status + ": these words");
         assertThatItRecovers();
@@ -159,7 +159,7 @@ class FaultyPeerTest {
         answer(aResponse()
                 .withStatus(status)
                 .withHeader("Content-Type", "application/problem+json")
-                .withBody(Problem.of(status, "Title", "these words").toJson()));
+                .withBody(PeerProblem.of(status, "Title", "these words").toJson()));
         sendHeartbeat();
 
         await().until(() -> connection().error() != null);
@@ -370,7 +370,7 @@ class FaultyPeerTest {
                 answer(aResponse()
                         .withStatus(400)
                         .withHeader("Content-Type", "application/problem+json")
-                        .withBody(Problem.of(400, "Title", words).toJson()));
+                        .withBody(PeerProblem.of(400, "Title", words).toJson()));
                 await().until(() -> {
                     sendHeartbeat();
                     return ("400: " + words).equals(connection().error());

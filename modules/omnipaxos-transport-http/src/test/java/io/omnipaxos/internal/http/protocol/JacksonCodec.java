@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
-import io.omnipaxos.internal.directory.NodeProfile;
+import io.omnipaxos.internal.protocol.directory.NodeProfile;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.message.LearningMessage.Fetch;
 import io.omnipaxos.message.LearningMessage.Handshake;

@@ -1,7 +1,0 @@
-/**
- * Admits leader-only work while a lease is valid, and tracks it until it ends.
- */
-@NullMarked
-package io.omnipaxos.internal.admission;
-
-import org.jspecify.annotations.NullMarked;

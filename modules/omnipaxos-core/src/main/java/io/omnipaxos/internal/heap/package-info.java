@@ -1,5 +1,0 @@
-/** The heap that replicated state may use. */
-@NullMarked
-package io.omnipaxos.internal.heap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The internal names under which the keys of keyed jobs run. Not API. */
-@NullMarked
-package io.omnipaxos.internal.keys;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * A log in memory, for tests of applications and services.
- */
-@NullMarked
-package io.omnipaxos.internal.memorylog;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The files below the file storage, which a simulation replaces. */
-@NullMarked
-package io.omnipaxos.internal.storage.file;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The life cycle of every leadership in a process: admit, drain, interrupt, notify and observe. Not API. */
-@NullMarked
-package io.omnipaxos.internal.tenure;
-
-import org.jspecify.annotations.NullMarked;

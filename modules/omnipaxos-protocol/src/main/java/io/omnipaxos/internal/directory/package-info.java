@@ -1,5 +1,0 @@
-/** The names, versions and start times of nodes. Not API. */
-@NullMarked
-package io.omnipaxos.internal.directory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Which cluster a storage belongs to, and when it may vote. */
-@NullMarked
-package io.omnipaxos.internal.identity;
-
-import org.jspecify.annotations.NullMarked;

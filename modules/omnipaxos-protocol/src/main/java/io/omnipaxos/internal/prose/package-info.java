@@ -1,5 +1,0 @@
-/** Composes the text of log and error messages. Not part of the public API. */
-@NullMarked
-package io.omnipaxos.internal.prose;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Finds out which optional methods a storage implements. */
-@NullMarked
-package io.omnipaxos.internal.storage.checks;
-
-import org.jspecify.annotations.NullMarked;

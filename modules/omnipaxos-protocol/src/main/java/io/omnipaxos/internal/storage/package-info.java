@@ -1,5 +1,0 @@
-/** What a node puts around any storage. */
-@NullMarked
-package io.omnipaxos.internal.storage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The durations of an embedded cluster that depend on each other. */
+@NullMarked
+package io.omnipaxos.internal.support.timing;
+
+import org.jspecify.annotations.NullMarked;

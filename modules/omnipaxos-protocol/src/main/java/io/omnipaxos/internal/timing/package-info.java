@@ -1,5 +1,0 @@
-/** The durations of an embedded cluster that depend on each other. */
-@NullMarked
-package io.omnipaxos.internal.timing;
-
-import org.jspecify.annotations.NullMarked;

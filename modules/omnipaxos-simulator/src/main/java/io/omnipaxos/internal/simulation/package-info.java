@@ -1,5 +1,0 @@
-/** A file system in memory that can lose what was not forced to disk. */
-@NullMarked
-package io.omnipaxos.internal.simulation;
-
-import org.jspecify.annotations.NullMarked;

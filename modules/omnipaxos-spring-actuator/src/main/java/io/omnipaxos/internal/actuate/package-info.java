@@ -1,5 +1,0 @@
-/** The endpoint, the health indicators and the info contributor. */
-@NullMarked
-package io.omnipaxos.internal.actuate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.omnipaxos.internal.overview;
-
-/** The HTTP status and the body of a read. */
-public record Reply(int status, Object body) {
-
-    @StableJson
-    record Refusal(String message) {}
-}

@@ -1,8 +1,0 @@
-/**
- * Runs listener containers and other lifecycle components only on the node that holds a leadership. Also has the code that the
- * adapters for ShedLock and Spring Integration share.
- */
-@NullMarked
-package io.omnipaxos.internal.adapters;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs Redis commands under a fencing token, independently of the Redis storage. Internal. */
-@NullMarked
-package io.omnipaxos.internal.redis.fencing;
-
-import org.jspecify.annotations.NullMarked;

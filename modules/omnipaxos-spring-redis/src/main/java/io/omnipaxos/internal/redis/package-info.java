@@ -1,5 +1,0 @@
-/** The log in Redis, and the publication of the leader. */
-@NullMarked
-package io.omnipaxos.internal.redis;
-
-import org.jspecify.annotations.NullMarked;

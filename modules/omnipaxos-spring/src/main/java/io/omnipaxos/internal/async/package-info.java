@@ -1,5 +1,0 @@
-/** Follows work that continues in a coroutine or a Reactor pipeline. Not API. */
-@NullMarked
-package io.omnipaxos.internal.async;
-
-import org.jspecify.annotations.NullMarked;

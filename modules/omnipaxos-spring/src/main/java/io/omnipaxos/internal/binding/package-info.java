@@ -1,5 +1,0 @@
-/** Reads property values as people and platforms write them. Internal. */
-@NullMarked
-package io.omnipaxos.internal.binding;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the guards share with the features that extend a guarded call. Not API. */
-@NullMarked
-package io.omnipaxos.internal.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Finds the leadership of a name in an annotation, or of the calling thread's work. */
-@NullMarked
-package io.omnipaxos.internal.names;
-
-import org.jspecify.annotations.NullMarked;

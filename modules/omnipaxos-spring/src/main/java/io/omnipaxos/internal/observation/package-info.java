@@ -1,7 +1,0 @@
-/**
- * Support for monitoring: observes exclusive calls, with or without Micrometer, and caches slow scans for reports.
- */
-@NullMarked
-package io.omnipaxos.internal.observation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Work that runs once in the cluster: a lock for each id, and a record in a reserved replicated map. */
-@NullMarked
-package io.omnipaxos.internal.once;
-
-import org.jspecify.annotations.NullMarked;

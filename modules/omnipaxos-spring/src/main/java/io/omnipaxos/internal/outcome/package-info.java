@@ -1,8 +1,0 @@
-/**
- * Decides how a run of a job, a key or run-once work has ended. {@link io.omnipaxos.internal.outcome.RunFacts} has the
- * rule, and {@link io.omnipaxos.internal.outcome.RunProgress} collects the facts while the work runs.
- */
-@NullMarked
-package io.omnipaxos.internal.outcome;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The only access to members that other libraries do not publish. */
-@NullMarked
-package io.omnipaxos.internal.reflection;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Forwards or redirects web requests to the leader. */
-@NullMarked
-package io.omnipaxos.internal.routing;
-
-import org.jspecify.annotations.NullMarked;

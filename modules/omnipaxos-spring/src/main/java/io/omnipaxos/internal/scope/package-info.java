@@ -1,7 +1,0 @@
-/**
- * Beans that live as long as one leadership.
- */
-@NullMarked
-package io.omnipaxos.internal.scope;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Serves peers on a servlet container. */
+@NullMarked
+package io.omnipaxos.internal.spring.web.servlet;
+
+import org.jspecify.annotations.NullMarked;

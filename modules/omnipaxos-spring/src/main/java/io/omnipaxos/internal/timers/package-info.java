@@ -1,5 +1,0 @@
-/** What starts a scheduled method: its timer, a direct call, or a test. */
-@NullMarked
-package io.omnipaxos.internal.timers;
-
-import org.jspecify.annotations.NullMarked;

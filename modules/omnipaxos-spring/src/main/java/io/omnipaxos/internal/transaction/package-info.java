@@ -1,7 +1,0 @@
-/**
- * What locks, fencing and jobs need of Spring's transaction managers.
- */
-@NullMarked
-package io.omnipaxos.internal.transaction;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * What clients get from a node that does not lead.
- */
-@NullMarked
-package io.omnipaxos.internal.web;
-
-import org.jspecify.annotations.NullMarked;

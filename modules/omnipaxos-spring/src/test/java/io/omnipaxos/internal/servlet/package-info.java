@@ -1,4 +1,0 @@
-@NullMarked
-package io.omnipaxos.internal.servlet;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Random operations on a storage, and a model of their results. */
-@NullMarked
-package io.omnipaxos.internal.contract;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Verifies that an AOT-processed application runs with properties that select the beans that it was built with.
- */
-@NullMarked
-package io.omnipaxos.internal.aot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Explains startup failures. Spring Boot loads these classes from {@code spring.factories}. */
-@NullMarked
-package io.omnipaxos.internal.diagnostics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Derives the members of an embedded cluster from their number and the host name. */
-@NullMarked
-package io.omnipaxos.internal.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Creates and checks the TLS configuration for peers and forwarded requests from SSL bundles. */
-@NullMarked
-package io.omnipaxos.internal.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.omnipaxos.internal.fencing;
-
-class H2DefaultFencingTests extends DefaultFencingContract {
-
-    @Override
-    String url() {
-        return "jdbc:h2:mem:default-fencing";
-    }
-}

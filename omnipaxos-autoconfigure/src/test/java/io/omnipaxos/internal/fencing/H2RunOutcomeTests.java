@@ -1,9 +1,0 @@
-package io.omnipaxos.internal.fencing;
-
-class H2RunOutcomeTests extends RunOutcomeContract {
-
-    @Override
-    String url() {
-        return "jdbc:h2:mem:run-outcome;LOCK_TIMEOUT=20000;DB_CLOSE_DELAY=-1";
-    }
-}
