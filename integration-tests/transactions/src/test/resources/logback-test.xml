@@ -5,8 +5,7 @@
             <pattern>%d{HH:mm:ss.SSS} %level [%thread] %logger{0}: %message%n</pattern>
         </encoder>
     </appender>
-    <!-- Thousands of failures are injected, and each would log a stack trace. -->
-    <root level="${tests.log:-OFF}">
+    <root level="INFO">
         <appender-ref ref="console"/>
     </root>
 </configuration>

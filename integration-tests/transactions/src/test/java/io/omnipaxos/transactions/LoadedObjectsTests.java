@@ -44,6 +44,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,7 +66,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** What a lock may do to the objects that its caller has loaded, in an entity manager that is bound as with open-in-view. */
 @Tag("long")
-@Tag("gate")
+@ExtendWith(Silence.class)
 class LoadedObjectsTests {
 
     @RegisterExtension

@@ -10,6 +10,7 @@ import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +19,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Fenced jobs behind an SQL filter, and with a connection that Hibernate takes late. */
 @Tag("long")
-@Tag("gate")
+@ExtendWith(Silence.class)
 class MariaDbTransactionTests {
 
     @RegisterExtension

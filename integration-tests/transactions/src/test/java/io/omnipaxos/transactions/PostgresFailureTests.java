@@ -3,6 +3,7 @@ package io.omnipaxos.transactions;
 import java.sql.SQLException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The {@link FailureSweep} of each stack on PostgreSQL. */
 @Tag("long")
+@ExtendWith(Silence.class)
 class PostgresFailureTests {
 
     @RegisterExtension

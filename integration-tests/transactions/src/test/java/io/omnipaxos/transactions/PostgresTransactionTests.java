@@ -22,6 +22,7 @@ import org.hibernate.Hibernate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +49,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The library's callbacks leave the application's transaction as plain Spring would. */
 @Tag("long")
-@Tag("gate")
+@ExtendWith(Silence.class)
 class PostgresTransactionTests {
 
     @RegisterExtension

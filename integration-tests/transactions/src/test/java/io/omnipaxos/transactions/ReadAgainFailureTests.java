@@ -14,6 +14,7 @@ import java.util.Set;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +23,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Fails each JDBC call of a lock that reads its caller's entities again. */
 @Tag("long")
-@Tag("gate")
+@ExtendWith(Silence.class)
 class ReadAgainFailureTests {
 
     @RegisterExtension

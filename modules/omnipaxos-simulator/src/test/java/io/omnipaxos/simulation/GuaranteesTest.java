@@ -195,7 +195,7 @@ class GuaranteesTest {
                     "A method that is adopted from ShedLock",
                     "Contexts with and without the library share ShedLock's table, which is read on each database and in several time zones. Real processes go from original to adopted and back, beside a control.",
                     "ShedLockAdoptionTests",
-                    "LockTableTests",
+                    "ShedLockTableTests",
                     "AdoptionScenario"),
             tested(
                     "A run that ignores its timeout",

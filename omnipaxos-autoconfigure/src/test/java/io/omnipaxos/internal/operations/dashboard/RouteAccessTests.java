@@ -36,7 +36,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Calls every route of the starter as an anonymous client, a user and an operator. Lists of statuses have that order. */
 @Tag("long")
-@Tag("gate")
 @ExtendWith(OutputCaptureExtension.class)
 class RouteAccessTests {
 

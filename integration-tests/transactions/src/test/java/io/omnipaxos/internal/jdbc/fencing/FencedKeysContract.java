@@ -145,7 +145,6 @@ abstract class FencedKeysContract {
 
     @Test
     @Tag("long")
-    @Tag("gate")
     void everyKeyHasItsOwnRowsUntilItIsRemoved() {
         String job = "j".repeat(200);
         String stem = "é".repeat(199);

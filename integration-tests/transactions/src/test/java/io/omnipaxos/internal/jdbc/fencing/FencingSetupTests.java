@@ -288,7 +288,6 @@ class FencingSetupTests {
 
     @Test
     @Tag("long")
-    @Tag("gate")
     void unsupportedDatabaseFailsTheStartup() {
         DataSource other = new DelegatingDataSource(database) {
             @Override

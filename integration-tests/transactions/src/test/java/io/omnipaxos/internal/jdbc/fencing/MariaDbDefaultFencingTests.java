@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 @Tag("long")
-@Tag("gate")
 class MariaDbDefaultFencingTests extends DefaultFencingContract {
 
     @RegisterExtension

@@ -5,7 +5,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("long")
-@Tag("gate")
 class MariaDbFencedKeysTests extends FencedKeysContract {
 
     @RegisterExtension

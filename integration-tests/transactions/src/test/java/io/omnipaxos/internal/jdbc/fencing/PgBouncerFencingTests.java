@@ -29,7 +29,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** PgBouncer in transaction mode, with one server connection. */
 @Tag("long")
-@Tag("gate")
 @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
 class PgBouncerFencingTests {
 

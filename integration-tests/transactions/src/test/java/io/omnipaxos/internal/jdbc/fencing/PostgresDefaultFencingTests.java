@@ -15,7 +15,6 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.RowCallbackHandler;
 
 @Tag("long")
-@Tag("gate")
 class PostgresDefaultFencingTests extends DefaultFencingContract {
 
     @RegisterExtension

@@ -142,7 +142,6 @@ abstract class RunOutcomeContract {
     }
 
     @Tag("long")
-    @Tag("gate")
     @ParameterizedTest
     @ValueSource(strings = {"declares", "restores", "swallows", "wraps"})
     void runThatAHandoverInterruptsIsRolledBackAndRerun(String handling) {

@@ -38,7 +38,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Locks inside transactions with the server's default isolation, repeatable read. */
 @Tag("long")
-@Tag("gate")
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
         properties = {

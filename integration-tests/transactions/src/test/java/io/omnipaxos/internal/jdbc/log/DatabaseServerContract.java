@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** What database mode does on a server. The tests start their own, and are skipped if it is not installed. */
 @Tag("long")
-@Tag("gate")
 abstract class DatabaseServerContract extends DatabaseModeContract {
 
     abstract DatabaseServer server();

@@ -52,7 +52,6 @@ class FencedLocksTests {
 
     @Nested
     @Tag("long")
-    @Tag("gate")
     class WithTicketsOnPostgres extends FencedLocksContract {
 
         @RegisterExtension
@@ -66,7 +65,6 @@ class FencedLocksTests {
 
     @Nested
     @Tag("long")
-    @Tag("gate")
     class WithTicketsOnMariaDb extends FencedLocksContract {
 
         @RegisterExtension

@@ -21,7 +21,6 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** The connections that the statements on tickets use if the application has a proxy around its pool. */
 @Tag("long")
-@Tag("gate")
 @Timeout(120)
 class TicketConnectionsTests {
 

@@ -39,7 +39,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tickets as the fence of transactions. */
 @Tag("long")
-@Tag("gate")
 @Timeout(120)
 class TicketFenceTests {
 
