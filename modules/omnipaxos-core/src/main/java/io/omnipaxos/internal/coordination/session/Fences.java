@@ -28,7 +28,11 @@ public final class Fences {
         });
     }
 
-    /** @param assignment is asked before each command, and returns the number under which the log knows the grant */
+    /**
+     * Binds a name or lock to the calling thread.
+     *
+     * @param assignment is asked before each command, and returns the number under which the log knows the grant
+     */
     public Admission.Scope bind(Fence fence, LongSupplier assignment) {
         Bound bound = new Bound(this, fence, assignment, new AtomicBoolean());
         Admission.Scope scope =
@@ -60,7 +64,11 @@ public final class Fences {
         return binding instanceof Bound bound && bound.owner().equals(this);
     }
 
-    /** @throws io.omnipaxos.leadership.NotLeaderException if the calling thread has closed the admission of a bound name */
+    /**
+     * Returns the numbers that fence a command of the calling thread.
+     *
+     * @throws io.omnipaxos.leadership.NotLeaderException if the calling thread has closed the admission of a bound name
+     */
     public long[] tokens() {
         if (WorkContext.current().isEmpty()) {
             return NONE;

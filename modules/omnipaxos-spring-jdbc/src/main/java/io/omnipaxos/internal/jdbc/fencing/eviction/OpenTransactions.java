@@ -60,6 +60,8 @@ public final class OpenTransactions {
     }
 
     /**
+     * Returns the entry of one transaction, which watches no grant yet.
+     *
      * @param isConnected whether there is anything to abort yet
      * @param abort ends the transaction on the server, and is never called after a release of the entry has returned
      */

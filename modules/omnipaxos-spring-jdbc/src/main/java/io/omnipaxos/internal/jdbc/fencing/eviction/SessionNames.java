@@ -63,7 +63,11 @@ public final class SessionNames {
         }
     }
 
-    /** @param hooks null unless they see the first statement of the transaction */
+    /**
+     * Adds the marks to the name of the transaction's session.
+     *
+     * @param hooks null unless they see the first statement of the transaction
+     */
     public void add(JdbcRows rows, List<Mark> marks, @Nullable ConnectionHooks hooks) throws SQLException {
         Server server = serversByUrl.get(Pools.urlOf(rows.connection()));
         if (server != null

@@ -46,7 +46,11 @@ public record FencingSettings(
         STRICT
     }
 
-    /** @param isRequested whether the annotation has {@code fenced = true} */
+    /**
+     * Returns how a method is fenced.
+     *
+     * @param isRequested whether the annotation has {@code fenced = true}
+     */
     public Mode modeOf(FencedMethod method, boolean isRequested) {
         if (isRequested) {
             return Mode.STRICT;

@@ -323,7 +323,11 @@ public final class Grant implements Heritable {
         }
     }
 
-    /** @throws StaleGrantException if the grant belongs to a run that was stopped */
+    /**
+     * Refuses the work of a run after its timeout or cancellation, with strict fencing.
+     *
+     * @throws StaleGrantException if the grant belongs to a run that was stopped
+     */
     public void requireNotStopped() {
         if (run != null && isStopped()) {
             throw StaleGrantException.stopped(job(run), token);

@@ -237,7 +237,11 @@ public record JdbcRows(
         delete(id, token, false);
     }
 
-    /** @param mayBeLost only for a mark that its holder will never verify again */
+    /**
+     * Deletes the row of a resource.
+     *
+     * @param mayBeLost only for a mark that its holder will never verify again
+     */
     public void delete(String id, long token, boolean mayBeLost) throws SQLException {
         write(mayBeLost, "DELETE FROM " + table + WHERE_RESOURCE + " AND token = ?", id, token);
     }

@@ -288,7 +288,11 @@ public final class FencedDatabase implements Grant.Database {
     /** What a transaction verifies before its commit: the mark in the fencing table, or else the ticket. */
     public record Fence(Grant grant, Mark mark, @Nullable TicketFence ticket) {}
 
-    /** @param busy the connection of a transaction that the calling thread has open */
+    /**
+     * Puts the mark of a grant on its row, so that no former holder can commit.
+     *
+     * @param busy the connection of a transaction that the calling thread has open
+     */
     public Fence raise(Grant grant, @Nullable Connection busy) throws SQLException {
         return raise(grant, mayHoldConnection(), () -> execute(grant.settings, busy, rows -> raise(grant, rows)));
     }

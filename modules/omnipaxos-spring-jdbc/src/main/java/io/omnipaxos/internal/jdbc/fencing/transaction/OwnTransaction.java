@@ -88,7 +88,11 @@ public final class OwnTransaction {
         state = State.WORKING;
     }
 
-    /** @param commitsFailure whether the application has said that the method's exception does not roll back */
+    /**
+     * Notes the end of the run's method.
+     *
+     * @param commitsFailure whether the application has said that the method's exception does not roll back
+     */
     public void methodEnded(boolean commitsFailure) {
         RunFacts facts = run.progress().factsOfOwnTransaction();
         Outcome outcome = facts.outcome();
