@@ -16,6 +16,7 @@ final class Believers implements Elections {
 
     private final ElectionAlgorithm algorithm;
     private final Map<Long, Election> elections = new TreeMap<>();
+    private final Map<Long, Ballot> promisesAtStart = new TreeMap<>();
 
     Believers(ElectionAlgorithm algorithm) {
         this.algorithm = algorithm;
@@ -27,6 +28,7 @@ final class Believers implements Elections {
         return (configuration, promise) -> {
             Election election = factory.of(configuration, promise);
             elections.put(settings.pid(), election);
+            promisesAtStart.put(settings.pid(), promise);
             return election;
         };
     }
@@ -44,6 +46,23 @@ final class Believers implements Elections {
         }
         Ballot leader = election.leader();
         return leader.n() > 0 && !TermBallots.isVote(leader) && election.happy() ? leader : Ballot.NONE;
+    }
+
+    /**
+     * Returns the highest ballot that a node's election has adopted, which may be long before the node can promise it. A term
+     * without a known leader counts as a vote in that term.
+     */
+    Ballot newest(long pid) {
+        Election election = elections.get(pid);
+        Ballot leader = election == null ? Ballot.NONE : election.leader();
+        return election instanceof VotingElection voting && voting.term() > leader.n()
+                ? TermBallots.vote(leader.configurationId(), voting.term(), pid)
+                : leader;
+    }
+
+    /** Whether the present process of a node was elected in the ballot that it has promised. */
+    boolean hasWon(long pid, Ballot promise) {
+        return promise.pid() == pid && !TermBallots.isVote(promise) && !promise.equals(promisesAtStart.get(pid));
     }
 
     /** Returns the term in which a node requests votes, or 0 if it is not a candidate. */

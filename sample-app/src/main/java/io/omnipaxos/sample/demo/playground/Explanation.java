@@ -33,8 +33,9 @@ final class Explanation {
                 .or(this::noQuorum)
                 .or(this::tooFewVoters)
                 .or(this::electedWithoutLease)
+                .or(this::standstill)
                 .or(this::runningGrants)
-                .orElseGet(() -> whoReachesQuorum() + " " + whyNoneIsElected() + cutOffLeaders());
+                .orElseGet(() -> whoReachesQuorum() + " " + whyNoneIsElected() + deposedLeaders() + cutOffLeaders());
     }
 
     // a node holds the lease
@@ -102,21 +103,35 @@ final class Explanation {
 
     private Optional<String> electedWithoutLease() {
         return contenders.stream()
-                .filter(node -> node.isElected()
-                        && hasQuorum(node, other -> !other.promise().isAbove(node.leader())))
+                .filter(node ->
+                        node.isElected() && hasQuorum(node, other -> other.hasVote() && !other.rejects(node.leader())))
                 .max(Comparator.comparing(NodeFacts::leader))
                 .map(node -> "Node " + node.pid() + " reaches a quorum and is elected in " + round(node) + ". "
-                        + nextStepOf(node));
+                        + nextStepOf(node) + deposedLeaders());
     }
 
     private String nextStepOf(NodeFacts elected) {
-        if (elected.isPrepared()) {
+        if (elected.isInStep()) {
             return "It may act once a quorum has accepted its log and granted the lease.";
         }
         List<NodeFacts> ahead = aheadOf(elected);
         return ahead.isEmpty()
                 ? "It must first collect the promises of a quorum."
                 : "Its log is behind that of " + names(ahead) + ", so it first fetches the newest log of a quorum.";
+    }
+
+    private Optional<String> standstill() {
+        if (!new Standstill(algorithm, nodes).lasts()) {
+            return Optional.empty();
+        }
+        return Optional.of(nodes.stream()
+                        .filter(leader -> !keptAliveBy(leader).isEmpty())
+                        .flatMap(leader -> obstacleOf(leader).stream()
+                                .map(obstacle -> "Node " + leader.pid() + " " + obstacle
+                                        + ", but its keep-alives still reset the timeout of "
+                                        + names(keptAliveBy(leader)) + ". "))
+                        .collect(Collectors.joining())
+                + "No node can act until a link or a node changes.");
     }
 
     private Optional<String> runningGrants() {
@@ -149,6 +164,11 @@ final class Explanation {
                 + " its log is behind that of " + names(aheadOf(node)) + ".";
     }
 
+    private String deposedLeaders() {
+        List<NodeFacts> deposed = select(node -> node.reachesQuorum() && isDeposed(node));
+        return deposed.isEmpty() ? "" : " " + subject(deposed, "has", "have") + " " + beenDeposed() + ".";
+    }
+
     /** Explains a node that is shown as elected although it takes no part in the election. */
     private String cutOffLeaders() {
         List<NodeFacts> cutOff = select(node -> node.isRunning()
@@ -161,10 +181,7 @@ final class Explanation {
     }
 
     private String progress() {
-        return undetectedFailure()
-                .or(this::candidates)
-                .or(this::supersededLeader)
-                .orElseGet(this::waiting);
+        return undetectedFailure().or(this::candidates).orElseGet(this::waiting);
     }
 
     private Optional<String> undetectedFailure() {
@@ -203,16 +220,6 @@ final class Explanation {
         return voters.isEmpty() ? candidacy : candidacy + " " + subject(voters, "has", "have") + " voted for it.";
     }
 
-    private Optional<String> supersededLeader() {
-        return contenders.stream()
-                .filter(NodeFacts::isElected)
-                .findFirst()
-                .map(former -> "Node " + former.pid()
-                        + " is elected in " + round(former) + ", but is superseded on "
-                        + names(select(
-                                node -> former.reaches(node) && node.promise().isAbove(former.leader()))) + ".");
-    }
-
     private String waiting() {
         return switch (algorithm) {
             case BALLOT -> "A node takes over once a quorum answers its heartbeats and reports no working leader.";
@@ -231,6 +238,9 @@ final class Explanation {
         if (!node.reachesQuorum()) {
             return Optional.of("reaches no quorum");
         }
+        if (isDeposed(node)) {
+            return Optional.of("has " + beenDeposed());
+        }
         if (!node.isElected()) {
             return Optional.of("has stepped down");
         }
@@ -238,7 +248,22 @@ final class Explanation {
     }
 
     private List<NodeFacts> followersOf(NodeFacts leader) {
-        return select(node -> leader.reaches(node) && node.promise().equals(leader.leader()));
+        return select(node -> leader.reaches(node) && leader.keepsAlive(node) && node.isInStep());
+    }
+
+    private List<NodeFacts> keptAliveBy(NodeFacts leader) {
+        return select(node -> node.pid() != leader.pid() && leader.keepsAlive(node));
+    }
+
+    /** Whether a higher ballot or term has ended the leadership of a node that reaches a quorum, whether it knows that or not. */
+    private boolean isDeposed(NodeFacts node) {
+        if (node.isElected()) {
+            return !hasQuorum(node, other -> !other.rejects(node.leader()));
+        }
+        // In the other elections, it may have stepped down by itself before it learned of the higher one.
+        return (algorithm == ElectionAlgorithm.RAFT || algorithm == ElectionAlgorithm.EPOCH)
+                && node.hasWon()
+                && node.rejects(node.promise());
     }
 
     private List<NodeFacts> aheadOf(NodeFacts contender) {
@@ -274,8 +299,15 @@ final class Explanation {
     // wording
 
     private String round(NodeFacts elected) {
-        return (algorithm == ElectionAlgorithm.BALLOT ? "ballot " : "term ")
-                + elected.leader().n();
+        return roundName() + " " + elected.leader().n();
+    }
+
+    private String beenDeposed() {
+        return "been deposed by a higher " + roundName();
+    }
+
+    private String roundName() {
+        return algorithm == ElectionAlgorithm.BALLOT ? "ballot" : "term";
     }
 
     private static String conditionOf(NodeFacts node) {

@@ -13,12 +13,16 @@ import java.util.Objects;
 /**
  * The state of a simulated node that an {@link Explanation} is derived from.
  *
- * @param reached the running members to which both directions of the link work, including this node; empty unless this node is a
- *     running member
+ * @param receivers the running members at which its messages arrive, including this node; empty unless this node is a running
+ *     member
+ * @param reached the receivers whose messages arrive here too
  * @param quorum how many nodes it needs: a write quorum once it is prepared or holds the lease, otherwise a read quorum
  * @param hasVote whether it takes part in decisions
- * @param isPrepared whether it is elected and has completed the prepare phase of its ballot
+ * @param isInStep whether it has completed the prepare phase of its leader's ballot, which may be its own
+ * @param hasWon whether its present process was elected in the ballot that it has promised
  * @param leader the ballot that its election considers to be leading, or {@link Ballot#NONE}
+ * @param newest the highest ballot or term that it has promised or adopted
+ * @param waited the part of its timeout that is over
  * @param candidateTerm the term in which it requests votes, or 0
  * @param grantee the node to which it has granted a lease that still runs, or 0
  * @param stored its promise and its log
@@ -26,12 +30,16 @@ import java.util.Objects;
 record NodeFacts(
         long pid,
         Condition condition,
+        List<Long> receivers,
         List<Long> reached,
         int quorum,
         boolean hasVote,
-        boolean isPrepared,
+        boolean isInStep,
+        boolean hasWon,
         boolean holdsLease,
         Ballot leader,
+        Ballot newest,
+        double waited,
         long candidateTerm,
         long grantee,
         DurableState stored) {
@@ -56,35 +64,37 @@ record NodeFacts(
                 .map(SimulatedNode::pid)
                 .toList();
         return simulation.nodes().stream()
-                .map(node -> node.isUp() ? up(node, linked(node.pid(), running, simulation), believers) : down(node))
+                .map(node -> node.isUp() ? up(node, running, simulation, believers) : down(node))
                 .toList();
     }
 
-    private static List<Long> linked(long pid, List<Long> running, Simulation simulation) {
-        return running.stream()
-                .filter(other -> other == pid || !(simulation.isCut(pid, other) || simulation.isCut(other, pid)))
-                .toList();
-    }
-
-    private static NodeFacts up(SimulatedNode node, List<Long> linked, Believers believers) {
+    private static NodeFacts up(SimulatedNode node, List<Long> running, Simulation simulation, Believers believers) {
         long pid = node.pid();
         NodeStatus status = node.node().status();
         List<Long> members =
-                linked.stream().filter(status.configuration()::contains).toList();
+                running.stream().filter(status.configuration()::contains).toList();
+        List<Long> receivers = members.stream()
+                .filter(other -> members.contains(pid) && (other == pid || !simulation.isCut(pid, other)))
+                .toList();
         Quorums quorums = status.configuration().quorums();
+        Ballot leader = believers.leaderOf(pid);
         // Just after an election, the status still has the phase of the former ballot.
-        boolean isPrepared = believers.believesToLead(pid)
-                && status.promise().equals(believers.leaderOf(pid))
-                && status.phase() == NodeStatus.Phase.ACCEPT;
+        boolean isInStep = status.promise().equals(leader) && status.phase() == NodeStatus.Phase.ACCEPT;
         return new NodeFacts(
                 pid,
                 conditionOf(node),
-                members.contains(pid) ? members : List.of(),
-                isPrepared || node.isLeader() ? quorums.write() : quorums.read(),
+                receivers,
+                receivers.stream()
+                        .filter(other -> other == pid || !simulation.isCut(other, pid))
+                        .toList(),
+                (isInStep && leader.pid() == pid) || node.isLeader() ? quorums.write() : quorums.read(),
                 status.withoutVote() == null,
-                isPrepared,
+                isInStep,
+                believers.hasWon(pid, node.durableState().promise()),
                 node.isLeader(),
-                believers.leaderOf(pid),
+                leader,
+                Ballot.max(node.durableState().promise(), believers.newest(pid)),
+                believers.waited(pid),
                 believers.candidateTerm(pid),
                 Objects.requireNonNullElse(node.grantedBallot(), Ballot.NONE).pid(),
                 node.durableState());
@@ -92,7 +102,7 @@ record NodeFacts(
 
     private static NodeFacts down(SimulatedNode node) {
         return new NodeFacts(
-                node.pid(), Condition.DOWN, List.of(), 0, false, false, false, Ballot.NONE, 0, 0, node.durableState());
+                node.pid(), Condition.DOWN, List.of(), List.of(), 0, false, false, false, false, Ballot.NONE, Ballot.NONE, 0, 0, 0, node.durableState());
     }
 
     private static Condition conditionOf(SimulatedNode node) {
@@ -112,6 +122,20 @@ record NodeFacts(
     /** Whether it considers itself the leader, regardless of the lease. */
     boolean isElected() {
         return leader.pid() == pid;
+    }
+
+    /** Whether it has moved on to a higher ballot or term, so that it refuses this one. */
+    boolean rejects(Ballot ballot) {
+        return newest.isAbove(ballot);
+    }
+
+    /** Whether it is elected, and its messages arrive at a node that accepts it as the leader. */
+    boolean keepsAlive(NodeFacts other) {
+        return isElected() && sendsTo(other) && other.leader.equals(leader) && !other.rejects(leader);
+    }
+
+    boolean sendsTo(NodeFacts other) {
+        return receivers.contains(other.pid);
     }
 
     boolean reaches(NodeFacts other) {

@@ -9,6 +9,7 @@ import io.omnipaxos.node.ElectionAlgorithm;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 final class FactCheck {
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
 
     private final Witness witness;
     private final Map<Pattern, Predicate<MatchResult>> statements = new LinkedHashMap<>();
@@ -115,7 +117,7 @@ final class FactCheck {
     private void addStatementsOnElections() {
         add(
                 "Node # reaches a quorum and is elected in (?:ballot|term) #",
-                parts -> witness.reachesQuorum(subject(parts)) && isElectedWith(number(parts, 2)));
+                parts -> hasBackers(subject(parts)) && isElectedWith(number(parts, 2)));
         add("It must first collect the promises of a quorum", parts -> !witness.isPrepared(subject));
         add(
                 "Its log is behind that of NODES, so it first fetches the newest log of a quorum",
@@ -124,11 +126,18 @@ final class FactCheck {
                 "It may act once a quorum has accepted its log and granted the lease",
                 parts -> witness.isPrepared(subject));
         add(
-                "Node # is elected in (?:ballot|term) #, but is superseded on NODES",
-                parts -> witness.reachesQuorum(subject(parts))
-                        && isElectedWith(number(parts, 2))
+                "NODES (?:has|have) (been deposed by a higher (?:ballot|term))",
+                parts -> pids(parts, 1).stream().allMatch(pid -> isHindered(pid, "has " + parts.group(2))));
+        add(
+                "Node # ([a-z ]+), but its keep-alives still reset the timeout of NODES",
+                parts -> isHindered(subject(parts), parts.group(2))
                         && pids(parts, 3).stream()
-                                .allMatch(pid -> witness.promise(pid).isAbove(ballotOf(subject))));
+                                .allMatch(pid -> witness.arrives(subject, pid)
+                                        && witness.follows(pid, subject)
+                                        && !witness.rejects(pid, ballotOf(subject))));
+        add(
+                "No node can act until a link or a node changes",
+                parts -> is(ElectionAlgorithm.RAFT) || is(ElectionAlgorithm.EPOCH));
         add(
                 "NODES compete for the votes of term #",
                 parts -> pids(parts, 1).stream().allMatch(pid -> candidateTerm(pid) == number(parts, 2)));
@@ -153,10 +162,14 @@ final class FactCheck {
                 parts -> is(ElectionAlgorithm.RAFT_CHECKED) && noneHasStood());
     }
 
-    /** In a form, # stands for a number, and NODES for a list of nodes. */
     private void add(String form, Predicate<MatchResult> isTrue) {
-        String regex = form.replace("#", "(\\d+)").replace("NODES", "([Nn]ode \\d+|[Nn]odes \\d+(?:, \\d+)* and \\d+)");
-        statements.put(Pattern.compile(regex + "\\."), isTrue);
+        statements.put(pattern(form + "\\."), isTrue);
+    }
+
+    /** In a form, # stands for a number, and NODES for a list of nodes. */
+    static Pattern pattern(String form) {
+        return PATTERNS.computeIfAbsent(form, _ -> Pattern.compile(
+                form.replace("#", "(\\d+)").replace("NODES", "([Nn]ode \\d+|[Nn]odes \\d+(?:, \\d+)* and \\d+)")));
     }
 
     private boolean leads(MatchResult parts) {
@@ -164,7 +177,7 @@ final class FactCheck {
         return witness.leaseHolders().contains(subject(parts))
                 && isElectedWith(number(parts, 2))
                 && followers.equals(witness.nodes(pid ->
-                        witness.reaches(subject, pid) && witness.promise(pid).equals(ballotOf(subject))))
+                        witness.reaches(subject, pid) && witness.isInStep(pid, subject)))
                 && followers.size()
                         >= witness.status(subject).configuration().quorums().write();
     }
@@ -174,9 +187,22 @@ final class FactCheck {
             case "reaches no quorum" -> witness.isRunning(pid) && !witness.reachesQuorum(pid);
             case "has stepped down" -> witness.isRunning(pid) && !witness.follows(pid, pid);
             case "reaches too few followers" ->
-                !witness.hasQuorum(pid, other -> witness.promise(other).equals(ballotOf(pid)));
+                !witness.hasQuorum(pid, other -> witness.isInStep(other, pid));
+            case "has been deposed by a higher ballot" -> is(ElectionAlgorithm.BALLOT) && isDeposed(pid);
+            case "has been deposed by a higher term" -> !is(ElectionAlgorithm.BALLOT) && isDeposed(pid);
             default -> obstacle.equals("is " + witness.condition(pid));
         };
+    }
+
+    private boolean isDeposed(long pid) {
+        if (!witness.follows(pid, pid)) {
+            return witness.promise(pid).pid() == pid && witness.rejects(pid, witness.promise(pid));
+        }
+        return witness.reachesQuorum(pid) && !hasBackers(pid);
+    }
+
+    private boolean hasBackers(long elected) {
+        return witness.hasQuorum(elected, other -> !witness.rejects(other, ballotOf(elected)));
     }
 
     private boolean isOutdated(MatchResult parts) {
@@ -204,7 +230,11 @@ final class FactCheck {
     }
 
     private boolean noneHasStood() {
-        return contenders().stream().noneMatch(pid -> witness.follows(pid, pid) || candidateTerm(pid) > 0);
+        return contenders().stream().noneMatch(pid -> (witness.follows(pid, pid) && canAct(pid)) || candidateTerm(pid) > 0);
+    }
+
+    private boolean canAct(long elected) {
+        return witness.hasQuorum(elected, other -> mayVote(other) && !witness.rejects(other, ballotOf(elected)));
     }
 
     private long candidateTerm(long pid) {
@@ -237,7 +267,7 @@ final class FactCheck {
         return Long.parseLong(parts.group(group));
     }
 
-    private static List<Long> pids(MatchResult parts, int group) {
+    static List<Long> pids(MatchResult parts, int group) {
         return NUMBER.matcher(parts.group(group))
                 .results()
                 .map(pid -> Long.valueOf(pid.group()))

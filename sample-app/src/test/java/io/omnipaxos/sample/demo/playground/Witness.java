@@ -4,9 +4,11 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.election.Election;
 import io.omnipaxos.internal.protocol.election.TermBallots;
+import io.omnipaxos.internal.protocol.election.VotingElection;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
+import io.omnipaxos.message.LeaseMessage.Released;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeStatus;
@@ -18,13 +20,26 @@ import io.omnipaxos.simulation.Simulation;
 import io.omnipaxos.simulation.SimulationSettings;
 import io.omnipaxos.simulation.Spectator;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** A second simulation of a scenario. It answers questions about the nodes without any code of the playground. */
 final class Witness implements Spectator {
+
+    /**
+     * The answer to a heartbeat that asked for a grant, unless the leader has released the lease since.
+     *
+     * @param askedAt when the heartbeat arrived
+     * @param unchangedSince when the follower's election last changed its term or its leader
+     */
+    record Answer(long follower, Ballot leader, boolean granted, Duration askedAt, Duration unchangedSince) {}
+
+    private record Opinion(long term, Ballot leader, boolean happy) {}
 
     private record Heartbeat(long receiver, Ballot ballot, long round) {}
 
@@ -36,6 +51,11 @@ final class Witness implements Spectator {
     private final Map<Long, Election> elections = new HashMap<>();
     private final Map<Heartbeat, Long> requestedNanos = new HashMap<>();
     private final Map<Grant, Long> grantedUntilNanos = new HashMap<>();
+    private final Map<Heartbeat, Duration> askedAt = new HashMap<>();
+    private final Map<Long, Opinion> opinions = new HashMap<>();
+    private final Map<Long, Duration> unchangedSince = new HashMap<>();
+    private final Set<Ballot> released = new HashSet<>();
+    private final List<Answer> answers = new ArrayList<>();
 
     Witness(Scenario scenario) {
         algorithm = scenario.settings().election();
@@ -54,15 +74,50 @@ final class Witness implements Spectator {
 
     void advanceTo(long millis) {
         if (millis > 0) {
-            simulation.run(Duration.ofMillis(millis).minus(simulation.now()));
+            simulation.runWhile(this::noteOpinions, Duration.ofMillis(millis).minus(now()));
         }
+    }
+
+    /** Runs after every step, and never ends the run. */
+    private boolean noteOpinions() {
+        elections.forEach((pid, election) -> {
+            Opinion opinion = new Opinion(term(pid), election.leader(), election.happy());
+            if (!opinion.equals(opinions.put(pid, opinion))) {
+                unchangedSince.put(pid, now());
+            }
+        });
+        return true;
+    }
+
+    Duration now() {
+        return simulation.now();
+    }
+
+    /** Returns the answers since the last call. */
+    List<Answer> takeAnswers() {
+        List<Answer> taken = List.copyOf(answers);
+        answers.clear();
+        return taken;
     }
 
     @Override
     public void carried(Envelope envelope, Duration arrival) {
         if (envelope.message() instanceof LeaderHeartbeat heartbeat) {
             long longest = (long) (heartbeat.leaseNanos() * (1 + 2 * SimulationSettings.CONFIGURED_DRIFT));
-            requestedNanos.put(new Heartbeat(envelope.to(), heartbeat.ballot(), heartbeat.round()), longest);
+            Heartbeat sent = new Heartbeat(envelope.to(), heartbeat.ballot(), heartbeat.round());
+            requestedNanos.put(sent, longest);
+            if (heartbeat.happy()) {
+                askedAt.put(sent, arrival);
+            }
+        } else if (envelope.message() instanceof Released release) {
+            released.add(release.ballot());
+        } else if (envelope.message() instanceof HeartbeatAnswer answer && !released.contains(answer.ballot())) {
+            long follower = envelope.from();
+            Duration asked = askedAt.get(new Heartbeat(follower, answer.ballot(), answer.round()));
+            if (asked != null) {
+                Duration unchanged = unchangedSince.getOrDefault(follower, now());
+                answers.add(new Answer(follower, answer.ballot(), answer.granted(), asked, unchanged));
+            }
         }
         noteGrant(envelope);
     }
@@ -161,6 +216,32 @@ final class Witness implements Spectator {
                 && election.leader().pid() == leader
                 && election.leader().n() > 0
                 && !TermBallots.isVote(election.leader());
+    }
+
+    /** Whether a node follows a leader in that leader's present ballot, and has its log. */
+    boolean isInStep(long pid, long leader) {
+        Ballot ballot = election(leader).leader();
+        return follows(pid, leader)
+                && status(pid).promise().equals(ballot)
+                && !rejects(pid, ballot)
+                && status(pid).phase() == NodeStatus.Phase.ACCEPT;
+    }
+
+    /** Whether a node has moved on to a higher ballot or term. */
+    boolean rejects(long pid, Ballot ballot) {
+        Ballot followed = elections.containsKey(pid) ? election(pid).leader() : Ballot.NONE;
+        return promise(pid).isAbove(ballot)
+                || followed.isAbove(ballot)
+                || (term(pid) > ballot.n() && followed.configurationId() == ballot.configurationId());
+    }
+
+    /** Returns 0 in Ballot Leader Election. */
+    long term(long pid) {
+        return elections.get(pid) instanceof VotingElection voting ? voting.term() : 0;
+    }
+
+    boolean arrives(long from, long to) {
+        return isRunning(from) && isRunning(to) && !simulation.isCut(from, to);
     }
 
     Ballot promise(long pid) {
