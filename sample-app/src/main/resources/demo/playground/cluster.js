@@ -9,9 +9,13 @@ const MARK = 35;
 /** Nodes in a circle, the links between them, and messages on their way. */
 export class Cluster {
 
-  /** @param actions called with what was clicked: node(pid, tool), link(from, to, isOtherWay) */
-  constructor(root, actions) {
+  /**
+   * @param round what the election calls a round: ballot or term
+   * @param actions called with what was clicked: node(pid, tool), link(from, to, isOtherWay)
+   */
+  constructor(root, round, actions) {
     this.root = root;
+    this.round = round;
     this.actions = actions;
     this.nodes = new Map();
     this.links = new Map();
@@ -109,7 +113,7 @@ export class Cluster {
     set(node.group, { class: classes.filter(Boolean).join(' '), 'aria-label': describe(state) });
     set(node.ring, { 'stroke-dasharray': `${Math.round(100 * state.waited)} 100` });
     setText(node.marks, marksOf(state));
-    setText(node.ballot, state.state === 'up' ? ballotOf(state) : state.state);
+    setText(node.ballot, state.state === 'up' ? roundOf(state, this.round) : state.state);
   }
 
   #showLink(link, cuts) {
@@ -144,12 +148,15 @@ export class Cluster {
   }
 }
 
-/** The ballot that a node has promised: its number, which is the term or epoch, and its owner. */
-export function ballotOf(node) {
-  if (node.owner === 0) {
-    return 'no ballot';
+/** The ballot or term that a node has promised, and its owner. A node enters a term before it votes in it. */
+export function roundOf(node, round) {
+  if (round === 'term' && node.newestNumber > node.number) {
+    return `term ${node.newestNumber}, no vote`;
   }
-  return node.vote ? `vote for ${node.owner} (term ${node.number})` : `ballot ${node.number} (node ${node.owner})`;
+  if (node.owner === 0) {
+    return `no ${round}`;
+  }
+  return node.vote ? `vote for ${node.owner} (term ${node.number})` : `${round} ${node.number} (node ${node.owner})`;
 }
 
 function marksOf(node) {

@@ -1,17 +1,18 @@
-import { Cluster, ballotOf } from './cluster.js';
+import { Cluster, roundOf } from './cluster.js';
 import { ELECTIONS } from './elections.js';
-import { PRESETS, presetOf } from './presets.js';
+import { PRESETS, captionOf, presetOf } from './presets.js';
 import { FRAME_MILLIS, LONGEST_MILLIS, Run } from './run.js';
 import { Scenario, fromHash, toHash } from './scenario.js';
-import { setText } from './svg.js';
+import { set, setText } from './svg.js';
 import { Timeline } from './timeline.js';
 
 const KINDS = {
   heartbeat: 'heartbeats', lease: 'lease', request: 'vote requests', vote: 'votes', prepare: 'prepare', promise: 'promise',
   accept: 'accept and decide', other: 'other',
 };
+const MOST_NODES = 15;
 const NUMBER_RULES = {
-  nodes: 'The number of nodes must be a whole number from 1 to 15.',
+  nodes: `The number of nodes must be a whole number from 1 to ${MOST_NODES}.`,
   seed: 'The seed must be a whole number that is not negative.',
 };
 const END_OF_RUN = `A run ends after ${LONGEST_MILLIS / 1000} s. Select an earlier time on the timeline, or reset the scenario.`;
@@ -19,9 +20,8 @@ const END_OF_RUN = `A run ends after ${LONGEST_MILLIS / 1000} s. Select an earli
 const byId = id => document.getElementById(id);
 const known = Object.keys(ELECTIONS);
 
+/** The scenario that Reset returns to, the actions that clicks have added, the elections and the time. */
 let state;
-/** The scenario without the faults that were added by clicks. */
-let initial;
 let inputProblem = null;
 let panels = [];
 let isPlaying = false;
@@ -30,13 +30,15 @@ let lastTick = null;
 class Panel {
 
   constructor(election) {
-    const { title, description } = ELECTIONS[election];
+    const { title, round, description } = ELECTIONS[election];
     this.election = election;
+    this.round = round;
     this.element = byId('stage-template').content.firstElementChild.cloneNode(true);
     this.field('title').textContent = title;
     this.field('description').textContent = description.join('\n');
+    this.field('round').textContent = round === 'term' ? 'Term' : 'Ballot';
     this.field('cluster').setAttribute('aria-label', `Cluster with ${title}`);
-    this.cluster = new Cluster(this.field('cluster'), {
+    this.cluster = new Cluster(this.field('cluster'), round, {
       node: (pid, tool) => clickNode(this, pid, tool ?? byId('node-tool').value),
       link: (a, b, isOtherWay) => clickLink(this, a, b, isOtherWay),
     });
@@ -49,10 +51,12 @@ class Panel {
 
   start() {
     this.run?.close();
-    this.run = new Run(state.scenario, this.election, state.time);
+    this.run = new Run(plan(), this.election, state.time);
   }
 
-  show() {
+  /** @param wanted the time that is to be shown next */
+  show(wanted) {
+    set(this.element, { 'aria-busy': this.run.awaits(wanted) });
     if (this.run.frames.length === 0) {
       return;
     }
@@ -71,6 +75,9 @@ class Panel {
       : `${believers.length} nodes are elected: ${believers.join(' and ')}.`;
     setText(this.field('summary'), `${elected} ${leader ? `Node ${leader.pid} holds the lease and may act.` : 'No node may act.'}`);
     setText(this.field('reason'), frame.reason);
+    const { read, write } = frame.quorums;
+    setText(this.field('quorum'), read === write ? `A quorum is ${read} ${read === 1 ? 'node' : 'nodes'}.`
+      : `A quorum is ${read} nodes for an election, and ${write} for the lease.`);
     this.field('summary').classList.toggle('led', Boolean(leader));
     if (this.field('table').closest('details').open) {
       this.#showTable(frame);
@@ -91,7 +98,7 @@ class Panel {
     }
     frame.nodes.forEach((node, index) => {
       const marks = [node.believes ? 'elected' : '', node.leads ? 'may act' : ''].filter(Boolean);
-      [node.pid, [node.state, ...marks].join(', '), ballotOf(node), node.leader ?? '–', `${node.accepted} / ${node.decided}`]
+      [node.pid, [node.state, ...marks].join(', '), roundOf(node, this.round), node.leader ?? '–', `${node.accepted} / ${node.decided}`]
         .forEach((text, cell) => setText(table.rows[index].cells[cell], text));
     });
   }
@@ -105,17 +112,45 @@ function showProblem() {
 
 function showPreset(chosen) {
   byId('preset').value = chosen?.id ?? '';
-  setText(byId('watch'), chosen?.watch ?? 'Compare which nodes reach a quorum, and how long each algorithm leaves the cluster without a leader.');
+  setText(byId('watch'), chosen ? captionOf(chosen, state.elections)
+    : 'Compare which nodes reach a quorum, and how long each algorithm leaves the cluster without a leader.');
 }
 
-/**
- * Everything anew from a state: scenario, elections and time.
- *
- * @param withoutClicks the scenario that Reset returns to
- */
-function open(next, withoutClicks = next.scenario) {
-  state = { ...next, time: Math.min(next.time, LONGEST_MILLIS) };
-  initial = withoutClicks;
+function showSettings(scenario) {
+  byId('nodes').value = nodesOf(scenario);
+  byId('seed').value = scenario.get('seed') || 0;
+  byId('priorities').value = scenario.get('priorities');
+  const nodes = nodesOf(scenario);
+  const [read, write] = ['read-quorum', 'write-quorum'].map(name => scenario.get(name) || majorityOf(nodes));
+  byId('quorums').replaceChildren(...[...new Set([...quorumSizes(nodes), `${read} ${write}`])]
+    .map(sizes => option(sizes, sizes.replace(/(.+) (.+)/, '$1 to elect, $2 for the lease'))));
+  byId('quorums').value = `${read} ${write}`;
+}
+
+function nodesOf(scenario) {
+  return Number(scenario.get('nodes') || 3);
+}
+
+function majorityOf(nodes) {
+  return Math.floor(nodes / 2) + 1;
+}
+
+/** Majorities, and then each smaller write quorum with the smallest read quorum that overlaps it. */
+function quorumSizes(nodes) {
+  const majority = majorityOf(nodes);
+  const smaller = Array.from({ length: Math.min(majority, MOST_NODES) - 2 }, (_, index) => majority - 1 - index);
+  return [`${majority} ${majority}`, ...smaller.map(write => `${nodes + 1 - write} ${write}`)];
+}
+
+/** Everything that is shown, as a plan. */
+function plan() {
+  const [left, right = ''] = state.elections;
+  return state.clicks.reduce((scenario, click) => scenario.plus(click), state.scenario).with('election', left).with('compare-with', right);
+}
+
+/** Everything anew from a state. */
+function open(next) {
+  state = { clicks: [], ...next, time: Math.min(next.time, LONGEST_MILLIS) };
   panels.forEach(panel => panel.run?.close());
   panels = next.elections.map(election => new Panel(election));
   byId('stages').replaceChildren(...panels.map(panel => panel.element));
@@ -127,10 +162,9 @@ function open(next, withoutClicks = next.scenario) {
 /** The same panels with what the scenario is now. */
 function run() {
   inputProblem = null;
-  showPreset(presetOf(state.scenario));
-  byId('nodes').value = state.scenario.nodes;
-  byId('seed').value = state.scenario.settings.get('seed') ?? 0;
-  setText(byId('plan'), state.scenario.toString());
+  showPreset(presetOf(plan()));
+  showSettings(state.scenario);
+  setText(byId('plan'), plan().toString());
   history.replaceState(null, '', toHash(state));
   panels.forEach(panel => panel.start());
 }
@@ -138,7 +172,7 @@ function run() {
 function act(...words) {
   // A frame shows what was done up to its moment, and the first one nothing: so it is done at the next.
   state.time = Math.max(FRAME_MILLIS, FRAME_MILLIS * Math.ceil(state.time / FRAME_MILLIS));
-  state.scenario = state.scenario.plus(state.time, ...words);
+  state.clicks = [...state.clicks, [state.time, ...words].join(' ')];
   run();
 }
 
@@ -189,7 +223,7 @@ function tick(now) {
   }
   showProblem();
   setText(byId('time'), `${(state.time / 1000).toFixed(2)} s`);
-  panels.forEach(panel => panel.show());
+  panels.forEach(panel => panel.show(isPlaying ? next : state.time));
   requestAnimationFrame(tick);
 }
 
@@ -204,7 +238,7 @@ function step() {
 
 function preset(id) {
   const chosen = PRESETS.find(each => each.id === id);
-  open({ scenario: new Scenario(chosen.plan), elections: [...chosen.elections], time: chosen.time });
+  open({ scenario: chosen.scenario, elections: [...chosen.elections], time: chosen.time });
 }
 
 function option(value, text) {
@@ -227,21 +261,29 @@ byId('preset').addEventListener('change', event => event.target.value && preset(
 for (const [name, rule] of Object.entries(NUMBER_RULES)) {
   byId(name).addEventListener('change', ({ target }) => {
     if (target.value !== '' && target.checkValidity()) {
-      open({ ...state, scenario: state.scenario.with(name, target.value), time: 0 }, initial.with(name, target.value));
+      const change = name === 'nodes' ? { scenario: state.scenario.withNodes(target.value), clicks: [] }
+        : { scenario: state.scenario.with(name, target.value) };
+      open({ ...state, ...change, time: 0 });
     } else {
       inputProblem = rule;
     }
   });
 }
+byId('quorums').addEventListener('change', ({ target }) => {
+  const [read, write] = target.selectedIndex === 0 ? ['', ''] : target.value.split(' ');
+  open({ ...state, scenario: state.scenario.with('read-quorum', read).with('write-quorum', write) });
+});
+byId('priorities').addEventListener('change', ({ target }) =>
+  open({ ...state, scenario: state.scenario.with('priorities', target.value.trim()) }));
 for (const name of ['left', 'right']) {
   byId(name).addEventListener('change', () =>
-    open({ ...state, elections: [byId('left').value, byId('right').value].filter(Boolean) }, initial));
+    open({ ...state, elections: [byId('left').value, byId('right').value].filter(Boolean) }));
 }
 byId('play').addEventListener('click', () => play(!isPlaying));
 byId('step').addEventListener('click', step);
 byId('reset').addEventListener('click', () => {
   play(false);
-  open({ ...state, scenario: initial, time: presetOf(initial)?.time ?? 0 });
+  open({ ...state, clicks: [], time: presetOf(state.scenario)?.time ?? 0 });
 });
 byId('share').addEventListener('click', async () => {
   history.replaceState(null, '', toHash(state));
@@ -255,7 +297,7 @@ byId('share').addEventListener('click', async () => {
 });
 byId('save').addEventListener('click', () => {
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([state.scenario.toString()], { type: 'text/plain' }));
+  link.href = URL.createObjectURL(new Blob([plan().toString()], { type: 'text/plain' }));
   link.download = 'scenario.plan';
   link.click();
   URL.revokeObjectURL(link.href);
@@ -264,8 +306,10 @@ byId('open').addEventListener('change', async event => {
   const file = event.target.files[0];
   if (file) {
     const scenario = new Scenario(await file.text());
-    const election = scenario.settings.get('election');
-    open({ scenario, elections: known.includes(election) ? [election] : [state.elections[0]], time: 0 });
+    const elections = ['election', 'compare-with'].map(name => scenario.get(name).toLowerCase()).filter(name => known.includes(name));
+    open({ scenario, elections: elections.length > 0 ? elections : state.elections, time: 0 });
+    // Otherwise the browser reports no change when the same file is opened again.
+    event.target.value = '';
   }
 });
 document.addEventListener('keydown', event => {

@@ -20,6 +20,7 @@ export class Run {
     this.frames = [];
     this.messages = [];
     this.leaderships = [];
+    this.marks = [];
     this.begin = Math.max(0, Math.floor((time - BEFORE_MILLIS) / FRAME_MILLIS) * FRAME_MILLIS);
     this.end = this.begin;
     this.isOver = false;
@@ -29,6 +30,11 @@ export class Run {
   /** Whether a moment was told of. */
   has(time) {
     return time >= this.begin && this.frames.length > 0 && time <= this.frames.at(-1).at;
+  }
+
+  /** Whether the simulator has yet to respond for a moment. */
+  awaits(time) {
+    return !this.has(time) && !this.isOver && !this.problem;
   }
 
   frameAt(time) {
@@ -68,22 +74,23 @@ export class Run {
       return;
     }
     const source = new EventSource(`run?${new URLSearchParams({
-      plan: this.scenario.with('election', this.election).toString(), from, until })}`);
+      plan: this.scenario.with('election', this.election).toString(), priorities: this.scenario.get('priorities'), from, until })}`);
     this.#source = source;
-    const leaderships = [];
+    const [leaderships, marks] = [[], []];
     const [frames, messages] = [this.frames.length, this.messages.length];
     const on = (name, handle) => source.addEventListener(name, event => handle(JSON.parse(event.data)));
     on('frame', frame => this.frames.push(frame));
     on('leadership', leadership => leaderships.push(leadership));
+    on('mark', mark => marks.push(mark));
     on('message', ({ at, until: arrival, from: sender, to, kind }) => this.messages.push({
       at, from: sender, to, kind, lost: arrival < 0, until: arrival < 0 ? at + FRAME_MILLIS : arrival }));
     on('end', () => {
-      this.leaderships = leaderships;
+      Object.assign(this, { leaderships, marks });
       this.end = until + FRAME_MILLIS;
       this.#stop(source);
     });
     on('broken', ({ at, message }) => {
-      this.leaderships = leaderships;
+      Object.assign(this, { leaderships, marks });
       this.#fail(source, `The simulator found an invariant violation at ${at} ms: ${message}`);
     });
     on('refused', ({ message }) => this.#fail(source, message));

@@ -123,8 +123,8 @@ public enum ActionKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether it hurts. */
-    boolean isFault() {
+    /** Whether it is a fault, as opposed to a repair, a setting or a client's work. */
+    public boolean isFault() {
         return switch (this) {
             case START,
                     RESUME,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.node.ElectionAlgorithm;
+import io.omnipaxos.simulation.Scenario;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -149,11 +150,7 @@ class PlaygroundPageTests {
         visit("");
         awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
 
-        String input = browser.command("Runtime.evaluate", Map.of("expression", "document.getElementById('open')"))
-                .path("result")
-                .path("objectId")
-                .asString();
-        browser.command("DOM.setFileInputFiles", Map.of("objectId", input, "files", List.of(plan.toString())));
+        openPlan(plan);
 
         await().atMost(PATIENCE)
                 .until(() -> browser.evaluate("document.querySelector('[data-title]').textContent")
@@ -246,7 +243,7 @@ class PlaygroundPageTests {
 
         UserInput.click(browser, ".down .body");
 
-        assertThat(texts("#plan")).endsWith("2000 start 3\n");
+        assertThat(texts("#plan")).contains("2000 start 3\n");
     }
 
     @Test
@@ -279,8 +276,8 @@ class PlaygroundPageTests {
     @Test
     void resetRemovesTheClickedFaultsAndKeepsTheChosenAlgorithm() throws Exception {
         visitFirstPreset();
-        String preset = texts("#plan");
         choose("right", "epoch");
+        String preset = texts("#plan");
         awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
         UserInput.click(browser, ".leads .body");
         assertThat(value("preset")).isEmpty();
@@ -301,7 +298,169 @@ class PlaygroundPageTests {
 
         UserInput.click(browser, "#reset");
 
-        assertThat(texts("#plan")).isEqualTo("seed 2\nnodes 5\n1000 crash 3\n");
+        assertThat(texts("#plan")).isEqualTo("seed 2\nnodes 5\n1000 crash 3\nelection ballot\n");
+    }
+
+    @Test
+    void resetRemovesTheClickedFaultsAfterAReload() throws Exception {
+        visitFirstPreset();
+        String preset = texts("#plan");
+        UserInput.click(browser, ".leads .body");
+        visit(browser.evaluate("location.hash"));
+        awaitTexts(".down .name", "5|5");
+
+        UserInput.click(browser, "#reset");
+
+        assertThat(texts("#plan")).isEqualTo(preset);
+        assertThat(value("preset")).isEqualTo("constrained");
+    }
+
+    @Test
+    void aSavedPlanKeepsTheAlgorithmsAndTheSettings(@TempDir Path folder) throws Exception {
+        visit("#" + plan("epoch", "raft-checked", 0, "nodes 5\n1000 crash 3\n"));
+        awaitTexts("[data-title]", "Epoch voting|Raft with pre-vote and check-quorum");
+        choose("priorities", "0 4");
+        choose("quorums", "4 2");
+        browser.command("Page.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
+        UserInput.click(browser, "#save");
+        Path saved = folder.resolve("scenario.plan");
+        await().atMost(PATIENCE).until(() -> Files.exists(saved) && Files.size(saved) > 0);
+        visitFirstPreset();
+
+        openPlan(saved);
+
+        awaitTexts("[data-title]", "Epoch voting|Raft with pre-vote and check-quorum");
+        assertThat(value("priorities")).isEqualTo("0 4");
+        assertThat(value("quorums")).isEqualTo("4 2");
+        assertThat(Scenario.parse(Files.readString(saved)).settings().election())
+                .isEqualTo(ElectionAlgorithm.EPOCH);
+    }
+
+    @Test
+    void anErrorNamesTheLineOfTheFileAndTheAlgorithmsStay(@TempDir Path folder) throws Exception {
+        Path plan = Files.writeString(
+                folder.resolve("wrong.plan"), "# priorities are equal\r\n\r\n500 crash 9 # a typo\r\nnodes 3\r\n");
+        visitFirstPreset();
+
+        openPlan(plan);
+
+        awaitProblem("line 3: '500 crash 9'");
+        assertThat(texts("[data-title]")).isEqualTo("Ballot Leader Election|Raft");
+    }
+
+    @Test
+    void nodesAreStartingAndNotDownAtTheBeginning() throws Exception {
+        visitFirstPreset();
+
+        choose("preset", "healthy");
+
+        await().atMost(PATIENCE).until(() -> texts("[data-reason]").contains("1, 2, 3, 4 and 5 are starting."));
+        assertThat(texts(".down .name")).isEmpty();
+    }
+
+    @Test
+    void theCaptionDescribesTheAlgorithmsThatAreShown() throws Exception {
+        visitFirstPreset();
+        assertThat(texts("#watch")).contains("Ballot Leader Election: ", "Raft: ");
+
+        choose("left", "epoch");
+        choose("right", "");
+
+        assertThat(texts("#watch")).contains("Epoch voting: Node 2 takes over").doesNotContain("Ballot", "Raft");
+    }
+
+    @Test
+    void theNodeWithTheHighestPriorityLeadsFirst() throws Exception {
+        visitFirstPreset();
+
+        choose("priorities", "1 0 7");
+        awaitWords(0, "Node 3 is elected. Node 3 holds the lease and may act.");
+        assertThat(value("preset")).isEmpty();
+
+        choose("priorities", "high");
+        awaitProblem("The priorities must be at most 5 whole numbers");
+    }
+
+    @Test
+    void aSmallerQuorumForTheLeaseKeepsALeaderWithOneFollower() throws Exception {
+        visit("#" + plan("ballot", "", 6000, "seed 7\nnodes 5\n3000 crash 1\n3000 crash 2\n3000 crash 3\n"));
+        awaitTexts("[data-quorum]", "A quorum is 3 nodes.");
+        awaitWords(0, "No node is elected. No node may act.");
+        assertThat(options("quorums")).containsExactly("3 3", "4 2");
+
+        choose("quorums", "4 2");
+
+        awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
+        assertThat(texts("[data-quorum]")).isEqualTo("A quorum is 4 nodes for an election, and 2 for the lease.");
+    }
+
+    @Test
+    void eachAlgorithmHasOneWordForItsRoundsAndShowsATermBeforeTheVote() throws Exception {
+        visit("#"
+                + plan(
+                        "ballot",
+                        "epoch",
+                        3900,
+                        "seed 7\nnodes 5\nlatency-nanos 40000000\nspread 0.5\n3000 cut-both 1 5\n"));
+
+        await().atMost(PATIENCE)
+                .until(() ->
+                        !words(0).isEmpty() && texts(".stage:last-child .scene").contains("has been deposed"));
+
+        assertThat(texts(".stage:first-child :is(.scene, table)"))
+                .contains("ballot 1 (node 5)")
+                .doesNotContainIgnoringCase("term");
+        assertThat(texts(".stage:last-child :is(.scene, table)"))
+                .contains("term 1 (node 5)", "term 2, no vote")
+                .doesNotContainIgnoringCase("ballot");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"light", "dark"})
+    void linksHaveTheContrastThatWcagRequiresOfGraphics(String scheme) throws Exception {
+        visitFirstPreset();
+        browser.command(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+
+        String contrast = browser.evaluate("""
+                (luminances => (Math.max(...luminances) + 0.05) / (Math.min(...luminances) + 0.05))(
+                  [['.link .whole', 'stroke'], ['.stage', 'backgroundColor']].map(([selector, property]) =>
+                    getComputedStyle(document.querySelector(selector))[property].match(/\\d+/g)
+                      .map(channel => ((channel / 255 + 0.055) / 1.055) ** 2.4)
+                      .reduce((sum, linear, index) => sum + linear * [0.2126, 0.7152, 0.0722][index], 0)))
+                """);
+
+        assertThat(Double.parseDouble(contrast)).isGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void aSlowResponseIsShownUntilItArrives() throws Exception {
+        visitFirstPreset();
+        browser.command("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", "*/playground/run*"))));
+
+        UserInput.click(browser, ".leads .body");
+        await().atMost(PATIENCE).until(() -> visibleLoadingSigns().equals("2"));
+
+        browser.command("Fetch.disable", Map.of());
+        awaitTexts(".down .name", "5|5");
+        await().atMost(PATIENCE).until(() -> visibleLoadingSigns().equals("0"));
+    }
+
+    @Test
+    void theTimelineMarksPlannedAndClickedFaults() throws Exception {
+        visit("#" + plan("ballot", "", 4000, "seed 7\nnodes 5\n1000 cut 1 2\n1000 cut 1 3\n2000 heal\n"));
+        awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
+
+        UserInput.click(browser, ".leads .body");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                browser.evaluate(
+                                        "[...document.querySelectorAll('.timeline .mark')].map(each => `${each.className}: ${each.title}`).join('|')"))
+                        .isEqualTo("mark fault: 1000 cut 1 2\n1000 cut 1 3|mark: 2000 heal|mark fault: 4000 crash 5"));
+        assertThat(browser.evaluate("document.querySelector('.timeline').ariaDescription"))
+                .endsWith("faults at 1.0 s, 4.0 s");
     }
 
     @ParameterizedTest
@@ -388,6 +547,19 @@ class PlaygroundPageTests {
         awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
     }
 
+    private void openPlan(Path file) throws Exception {
+        String input = browser.command("Runtime.evaluate", Map.of("expression", "document.getElementById('open')"))
+                .path("result")
+                .path("objectId")
+                .asString();
+        browser.command("DOM.setFileInputFiles", Map.of("objectId", input, "files", List.of(file.toString())));
+    }
+
+    private String visibleLoadingSigns() throws Exception {
+        return browser.evaluate(
+                "[...document.querySelectorAll('.loading')].filter(each => each.checkVisibility({ visibilityProperty: true })).length");
+    }
+
     private void setOffline(boolean isOffline) throws Exception {
         browser.command(
                 "Network.emulateNetworkConditions",
@@ -418,6 +590,10 @@ class PlaygroundPageTests {
     private String texts(String selector) throws Exception {
         return browser.evaluate(
                 "[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')");
+    }
+
+    private void awaitTexts(String selector, String texts) {
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(texts(selector)).isEqualTo(texts));
     }
 
     private void awaitWords(int panel, String words) {

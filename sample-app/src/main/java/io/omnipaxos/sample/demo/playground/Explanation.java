@@ -84,7 +84,7 @@ final class Explanation {
         if (!contenders.isEmpty()) {
             return Optional.empty();
         }
-        String absent = Stream.of(Condition.DOWN, Condition.PAUSED, Condition.STOPPED)
+        String absent = Stream.of(Condition.STARTING, Condition.DOWN, Condition.PAUSED, Condition.STOPPED)
                 .map(condition -> select(node -> node.condition() == condition))
                 .filter(group -> !group.isEmpty())
                 .map(group -> " " + subject(group, "is", "are") + " " + conditionOf(group.get(0)) + ".")
@@ -187,8 +187,8 @@ final class Explanation {
     private Optional<String> undetectedFailure() {
         return nodes.stream()
                 .filter(former -> !former.reachesQuorum())
-                .filter(former ->
-                        contenders.stream().allMatch(node -> node.leader().pid() == former.pid()))
+                .filter(former -> contenders.stream()
+                        .allMatch(node -> node.leader().pid() == former.pid() && !node.rejects(node.leader())))
                 .flatMap(former -> obstacleOf(former).stream()
                         .map(obstacle -> (contenders.size() == 1 ? "It still follows" : "They still follow") + " node "
                                 + former.pid() + ", which " + obstacle + "."))

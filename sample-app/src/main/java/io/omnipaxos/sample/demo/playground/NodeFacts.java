@@ -50,6 +50,8 @@ record NodeFacts(
 
     /** The state of a node's process. */
     enum Condition {
+        /** The run has not begun yet. */
+        STARTING,
         RUNNING,
         PAUSED,
         /** The process exists, but its node has stopped, for example after a disk failure. */
@@ -60,11 +62,11 @@ record NodeFacts(
     /** Reads all nodes, in the order of their pids. */
     static List<NodeFacts> of(Simulation simulation, Believers believers) {
         List<Long> running = simulation.nodes().stream()
-                .filter(node -> conditionOf(node) == Condition.RUNNING)
+                .filter(node -> conditionOf(node, simulation) == Condition.RUNNING)
                 .map(SimulatedNode::pid)
                 .toList();
         return simulation.nodes().stream()
-                .map(node -> node.isUp() ? up(node, running, simulation, believers) : down(node))
+                .map(node -> node.isUp() ? up(node, running, simulation, believers) : down(node, simulation))
                 .toList();
     }
 
@@ -82,7 +84,7 @@ record NodeFacts(
         boolean isInStep = status.promise().equals(leader) && status.phase() == NodeStatus.Phase.ACCEPT;
         return new NodeFacts(
                 pid,
-                conditionOf(node),
+                conditionOf(node, simulation),
                 receivers,
                 receivers.stream()
                         .filter(other -> other == pid || !simulation.isCut(other, pid))
@@ -100,14 +102,28 @@ record NodeFacts(
                 node.durableState());
     }
 
-    private static NodeFacts down(SimulatedNode node) {
+    private static NodeFacts down(SimulatedNode node, Simulation simulation) {
         return new NodeFacts(
-                node.pid(), Condition.DOWN, List.of(), List.of(), 0, false, false, false, false, Ballot.NONE, Ballot.NONE, 0, 0, 0, node.durableState());
+                node.pid(),
+                conditionOf(node, simulation),
+                List.of(),
+                List.of(),
+                0,
+                false,
+                false,
+                false,
+                false,
+                Ballot.NONE,
+                Ballot.NONE,
+                0,
+                0,
+                0,
+                node.durableState());
     }
 
-    private static Condition conditionOf(SimulatedNode node) {
+    static Condition conditionOf(SimulatedNode node, Simulation simulation) {
         if (!node.isUp()) {
-            return Condition.DOWN;
+            return simulation.now().isZero() ? Condition.STARTING : Condition.DOWN;
         }
         if (node.isPaused()) {
             return Condition.PAUSED;

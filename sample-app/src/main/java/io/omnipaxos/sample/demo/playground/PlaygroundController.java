@@ -37,11 +37,17 @@ class PlaygroundController {
      * does not show the body of a refused stream to its page.
      *
      * @param plan of the simulator
+     * @param priorities of the nodes, separated by spaces
      * @param from everything is told from this time on, in milliseconds
      * @param until the end of this part, in milliseconds
      */
     @GetMapping("/playground/run")
-    void run(@RequestParam String plan, @RequestParam long from, @RequestParam long until, HttpServletResponse response)
+    void run(
+            @RequestParam String plan,
+            @RequestParam(defaultValue = "") String priorities,
+            @RequestParam long from,
+            @RequestParam long until,
+            HttpServletResponse response)
             throws IOException {
         response.setContentType(MediaType.TEXT_EVENT_STREAM_VALUE);
         response.setCharacterEncoding("UTF-8");
@@ -53,7 +59,8 @@ class PlaygroundController {
         };
         WatchedRun run;
         try {
-            run = new WatchedRun(scenario(plan, from, until), events);
+            Scenario scenario = scenario(plan, from, until);
+            run = new WatchedRun(scenario, Priorities.parse(priorities, nodesOf(scenario)), events);
         } catch (IllegalArgumentException refused) {
             var _ = events.tell("refused", Map.of("message", String.valueOf(refused.getMessage())));
             return;
@@ -63,7 +70,7 @@ class PlaygroundController {
 
     private static Scenario scenario(String plan, long from, long until) {
         Scenario scenario = Scenario.parse(plan);
-        int nodes = scenario.settings().nodes() + scenario.settings().spares();
+        int nodes = nodesOf(scenario);
         if (nodes > MOST_NODES) {
             throw new IllegalArgumentException("the page shows at most " + MOST_NODES + " nodes, not " + nodes);
         }
@@ -73,5 +80,9 @@ class PlaygroundController {
                             + LONGEST_PART_MILLIS / 1000 + " s: not from " + from + " to " + until + " ms");
         }
         return scenario;
+    }
+
+    private static int nodesOf(Scenario scenario) {
+        return scenario.settings().nodes() + scenario.settings().spares();
     }
 }

@@ -1,6 +1,8 @@
 package io.omnipaxos.sample.demo.playground;
 
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.internal.protocol.election.TermBallots;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.message.ElectionMessage;
@@ -9,16 +11,18 @@ import io.omnipaxos.message.LeaseMessage;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
 import io.omnipaxos.node.NodeStatus;
+import io.omnipaxos.simulation.Action;
 import io.omnipaxos.simulation.Scenario;
 import io.omnipaxos.simulation.SimulatedApplication;
 import io.omnipaxos.simulation.SimulatedNode;
 import io.omnipaxos.simulation.Simulation;
-import io.omnipaxos.simulation.Simulation.NodeTuning;
 import io.omnipaxos.simulation.Spectator;
 import io.omnipaxos.simulation.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -41,24 +45,37 @@ final class WatchedRun {
     private record Leadership(long at, List<Long> believers, List<Long> leaders) {}
 
     /** A message on its way; {@code until} is -1 if it gets lost. */
-    private record Dot(double at, double until, long from, long to, String kind) {}
+    record Dot(double at, double until, long from, long to, String kind) {}
+
+    /** An action of the plan, as the timeline marks it. */
+    private record Mark(long at, String text, boolean fault) {}
 
     private final Scenario scenario;
     private final Believers believers;
     private final Simulation simulation;
     private final Events events;
 
-    WatchedRun(Scenario scenario, Events events) {
+    WatchedRun(Scenario scenario, Priorities priorities, Events events) {
         this.scenario = scenario;
         this.events = events;
         this.believers = new Believers(scenario.settings().election());
         this.simulation =
-                new Simulation(scenario.settings(), believers, process -> SimulatedApplication.NONE, NodeTuning.NONE);
+                new Simulation(scenario.settings(), believers, process -> SimulatedApplication.NONE, priorities);
     }
 
-    /** Runs until a time and tells who led all the while, and everything else from another time on, in milliseconds. */
+    /** Runs until a time and tells the actions and who led all the while, and everything else from another time on, in milliseconds. */
     void run(long from, long until) {
         simulation.startAll().schedule(scenario.plan());
+        for (Action action : scenario.plan()) {
+            if (action.atMillis() <= until) {
+                var _ = events.tell(
+                        "mark",
+                        new Mark(
+                                action.atMillis(),
+                                action.toString(),
+                                action.kind().isFault()));
+            }
+        }
         Leadership told = new Leadership(-1, List.of(), List.of());
         try {
             for (long now = 0; now <= until; now += FRAME_MILLIS) {
@@ -103,12 +120,22 @@ final class WatchedRun {
             }
         }
         Explanation explanation = new Explanation(scenario.settings().election(), NodeFacts.of(simulation, believers));
-        return new Frame(now, nodes, cuts, explanation.text());
+        return new Frame(now, nodes, cuts, quorums(), explanation.text());
+    }
+
+    private Quorums quorums() {
+        return simulation.nodes().stream()
+                .filter(SimulatedNode::isUp)
+                .map(node -> node.node().status().configuration())
+                .max(Comparator.comparingLong(ClusterConfiguration::id))
+                .map(ClusterConfiguration::quorums)
+                .orElse(scenario.settings().quorums());
     }
 
     private Frame.Node node(SimulatedNode node) {
         if (!node.isUp()) {
-            return new Frame.Node(node.pid(), "down", false, false, 0, "", 0, 0, false, null, 0, 0);
+            String state = NodeFacts.conditionOf(node, simulation).name().toLowerCase(Locale.ROOT);
+            return new Frame.Node(node.pid(), state, false, false, 0, "", 0, 0, 0, false, null, 0, 0);
         }
         NodeStatus status = node.node().status();
         Ballot promise = status.promise();
@@ -121,6 +148,7 @@ final class WatchedRun {
                 believers.waited(node.pid()),
                 status.phase().name(),
                 promise.n(),
+                believers.newest(node.pid()).n(),
                 promise.pid(),
                 !promise.isNone() && TermBallots.isVote(promise),
                 leader == null ? null : leader.pid(),

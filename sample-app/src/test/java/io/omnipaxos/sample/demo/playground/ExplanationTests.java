@@ -87,8 +87,9 @@ class ExplanationTests {
     @EnumSource(names = {"RAFT", "EPOCH"})
     void aLeaderThatOnlySendsKeepsEveryNodeFromActing(ElectionAlgorithm algorithm) {
         assertThat(explain(algorithm, LEADER_RECEIVES_TOO_LITTLE))
-                .endsWith("Node 5 reaches no quorum, but its keep-alives still reset the timeout of nodes 1, 2, 3 and 4."
-                        + " No node can act until a link or a node changes.");
+                .endsWith(
+                        "Node 5 reaches no quorum, but its keep-alives still reset the timeout of nodes 1, 2, 3 and 4."
+                                + " No node can act until a link or a node changes.");
     }
 
     @Test
@@ -161,7 +162,11 @@ class ExplanationTests {
     private static List<String> checkFrames(
             Scenario scenario, long from, long until, Witness witness, Consumer<String> check) {
         List<Frame> frames = new ArrayList<>();
-        new WatchedRun(scenario, (name, data) -> !(data instanceof Frame frame) || frames.add(frame)).run(from, until);
+        new WatchedRun(
+                        scenario,
+                        new Priorities(List.of()),
+                        (name, data) -> !(data instanceof Frame frame) || frames.add(frame))
+                .run(from, until);
         for (Frame frame : frames) {
             witness.advanceTo(frame.at());
             try {
@@ -206,8 +211,9 @@ class ExplanationTests {
     private static StringBuilder settings(long seed, int nodes, SplittableRandom random) {
         int majority = nodes / 2 + 1;
         int write = random.nextInt(4) == 0 ? random.nextInt(2, majority + 1) : majority;
-        return new StringBuilder("seed %d\nnodes %d\nread-quorum %d\nwrite-quorum %d\nlatency-nanos 40000000\nspread 0.5\n"
-                .formatted(seed, nodes, Math.max(majority, nodes + 1 - write), write));
+        return new StringBuilder(
+                "seed %d\nnodes %d\nread-quorum %d\nwrite-quorum %d\nlatency-nanos 40000000\nspread 0.5\n"
+                        .formatted(seed, nodes, Math.max(majority, nodes + 1 - write), write));
     }
 
     private static String click(int nodes, SplittableRandom random) {

@@ -91,7 +91,7 @@ final class FactCheck {
                 "No node reaches a quorum, which both an election and a lease require",
                 parts -> contenders().isEmpty());
         add(
-                "NODES (?:is|are) (down|paused|stopped)",
+                "NODES (?:is|are) (starting|down|paused|stopped)",
                 parts -> pids(parts, 1)
                         .equals(witness.nodes(pid -> witness.condition(pid).equals(parts.group(2)))));
         add(
@@ -168,16 +168,18 @@ final class FactCheck {
 
     /** In a form, # stands for a number, and NODES for a list of nodes. */
     static Pattern pattern(String form) {
-        return PATTERNS.computeIfAbsent(form, _ -> Pattern.compile(
-                form.replace("#", "(\\d+)").replace("NODES", "([Nn]ode \\d+|[Nn]odes \\d+(?:, \\d+)* and \\d+)")));
+        return PATTERNS.computeIfAbsent(
+                form,
+                _ -> Pattern.compile(form.replace("#", "(\\d+)")
+                        .replace("NODES", "([Nn]ode \\d+|[Nn]odes \\d+(?:, \\d+)* and \\d+)")));
     }
 
     private boolean leads(MatchResult parts) {
         List<Long> followers = pids(parts, 3);
         return witness.leaseHolders().contains(subject(parts))
                 && isElectedWith(number(parts, 2))
-                && followers.equals(witness.nodes(pid ->
-                        witness.reaches(subject, pid) && witness.isInStep(pid, subject)))
+                && followers.equals(
+                        witness.nodes(pid -> witness.reaches(subject, pid) && witness.isInStep(pid, subject)))
                 && followers.size()
                         >= witness.status(subject).configuration().quorums().write();
     }
@@ -186,8 +188,7 @@ final class FactCheck {
         return switch (obstacle) {
             case "reaches no quorum" -> witness.isRunning(pid) && !witness.reachesQuorum(pid);
             case "has stepped down" -> witness.isRunning(pid) && !witness.follows(pid, pid);
-            case "reaches too few followers" ->
-                !witness.hasQuorum(pid, other -> witness.isInStep(other, pid));
+            case "reaches too few followers" -> !witness.hasQuorum(pid, other -> witness.isInStep(other, pid));
             case "has been deposed by a higher ballot" -> is(ElectionAlgorithm.BALLOT) && isDeposed(pid);
             case "has been deposed by a higher term" -> !is(ElectionAlgorithm.BALLOT) && isDeposed(pid);
             default -> obstacle.equals("is " + witness.condition(pid));
@@ -230,7 +231,8 @@ final class FactCheck {
     }
 
     private boolean noneHasStood() {
-        return contenders().stream().noneMatch(pid -> (witness.follows(pid, pid) && canAct(pid)) || candidateTerm(pid) > 0);
+        return contenders().stream()
+                .noneMatch(pid -> (witness.follows(pid, pid) && canAct(pid)) || candidateTerm(pid) > 0);
     }
 
     private boolean canAct(long elected) {

@@ -105,8 +105,8 @@ final class Forecasts {
                 .forEach(parts -> {
                     // Only a node that leaves this ballot later explains why the elected node never acts.
                     Ballot ballot = witness.election(subject(parts)).leader();
-                    List<Long> backers = witness.nodes(
-                            pid -> witness.reaches(subject(parts), pid) && !witness.rejects(pid, ballot));
+                    List<Long> backers =
+                            witness.nodes(pid -> witness.reaches(subject(parts), pid) && !witness.rejects(pid, ballot));
                     note(
                             waits,
                             parts,

@@ -15,7 +15,8 @@ class WatchedRunTests {
     private final List<String> told = new ArrayList<>();
 
     private void run(String plan, long from, long until) {
-        new WatchedRun(Scenario.parse(plan), (name, data) -> told.add(name + " " + data)).run(from, until);
+        new WatchedRun(Scenario.parse(plan), new Priorities(List.of()), (name, data) -> told.add(name + " " + data))
+                .run(from, until);
     }
 
     @Test
@@ -33,6 +34,27 @@ class WatchedRunTests {
     }
 
     @Test
+    void theActionsAreToldFromTheBeginningToTheEndOfThePart() {
+        run(PLAN + "1000 crash 3\n2000 start 3\n9000 crash 1\n", 6000, 6100);
+
+        assertThat(told)
+                .filteredOn(event -> event.startsWith("mark"))
+                .containsExactly(
+                        "mark Mark[at=1000, text=1000 crash 3, fault=true]",
+                        "mark Mark[at=2000, text=2000 start 3, fault=false]");
+    }
+
+    @Test
+    void theQuorumsAreThoseOfTheNewestConfiguration() {
+        run(PLAN + "2000 reconfigure 2 2 3 4 5\n", 0, 6000);
+
+        List<String> frames =
+                told.stream().filter(event -> event.startsWith("frame")).toList();
+        assertThat(frames.getFirst()).contains("read=3, write=3");
+        assertThat(frames.getLast()).contains("read=2, write=2");
+    }
+
+    @Test
     void theSameScenarioGivesTheSameRun() {
         run(PLAN, 0, 2000);
         List<String> first = List.copyOf(told);
@@ -45,7 +67,7 @@ class WatchedRunTests {
 
     @Test
     void itEndsWhenNobodyListens() {
-        new WatchedRun(Scenario.parse(PLAN), (name, data) -> {
+        new WatchedRun(Scenario.parse(PLAN), new Priorities(List.of()), (name, data) -> {
                     told.add(name);
                     return false;
                 })

@@ -165,9 +165,12 @@ final class Witness implements Spectator {
         return elections.get(pid);
     }
 
-    /** Returns down, paused, stopped or running. */
+    /** Returns starting, down, paused, stopped or running. */
     String condition(long pid) {
         SimulatedNode node = simulation.node(pid);
+        if (now().isZero()) {
+            return "starting";
+        }
         if (!node.isUp() || node.isPaused()) {
             return node.isUp() ? "paused" : "down";
         }
