@@ -271,10 +271,13 @@ for (const [name, rule] of Object.entries(NUMBER_RULES)) {
 }
 byId('quorums').addEventListener('change', ({ target }) => {
   const [read, write] = target.selectedIndex === 0 ? ['', ''] : target.value.split(' ');
-  open({ ...state, scenario: state.scenario.with('read-quorum', read).with('write-quorum', write) });
+  state.scenario = state.scenario.with('read-quorum', read).with('write-quorum', write);
+  run();
 });
-byId('priorities').addEventListener('change', ({ target }) =>
-  open({ ...state, scenario: state.scenario.with('priorities', target.value.trim()) }));
+byId('priorities').addEventListener('change', ({ target }) => {
+  state.scenario = state.scenario.with('priorities', target.value.trim());
+  run();
+});
 for (const name of ['left', 'right']) {
   byId(name).addEventListener('change', () =>
     open({ ...state, elections: [byId('left').value, byId('right').value].filter(Boolean) }));

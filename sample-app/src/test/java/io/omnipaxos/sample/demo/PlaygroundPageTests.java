@@ -318,9 +318,12 @@ class PlaygroundPageTests {
     @Test
     void aSavedPlanKeepsTheAlgorithmsAndTheSettings(@TempDir Path folder) throws Exception {
         visit("#" + plan("epoch", "raft-checked", 0, "nodes 5\n1000 crash 3\n"));
-        awaitTexts("[data-title]", "Epoch voting|Raft with pre-vote and check-quorum");
+        awaitTexts("[data-quorum]", "A quorum is 3 nodes.|A quorum is 3 nodes.");
+        String top = "document.getElementById('save').offsetTop";
+        String topBefore = browser.evaluate(top);
         choose("priorities", "0 4");
         choose("quorums", "4 2");
+        assertThat(browser.evaluate(top)).as("the place of the button").isEqualTo(topBefore);
         browser.command("Page.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
         UserInput.click(browser, "#save");
         Path saved = folder.resolve("scenario.plan");
