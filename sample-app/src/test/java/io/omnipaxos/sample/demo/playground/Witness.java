@@ -57,6 +57,9 @@ final class Witness implements Spectator {
     private final Set<Ballot> released = new HashSet<>();
     private final List<Answer> answers = new ArrayList<>();
 
+    /** A status is expensive, and the checks of one frame ask for it many times. */
+    private final Map<Long, NodeStatus> statuses = new HashMap<>();
+
     Witness(Scenario scenario) {
         algorithm = scenario.settings().election();
         Elections recorded = (settings, boot) -> (configuration, promise) -> {
@@ -73,6 +76,7 @@ final class Witness implements Spectator {
     }
 
     void advanceTo(long millis) {
+        statuses.clear();
         if (millis > 0) {
             simulation.runWhile(this::noteOpinions, Duration.ofMillis(millis).minus(now()));
         }
@@ -158,7 +162,7 @@ final class Witness implements Spectator {
     }
 
     NodeStatus status(long pid) {
-        return simulation.node(pid).node().status();
+        return statuses.computeIfAbsent(pid, _ -> simulation.node(pid).node().status());
     }
 
     Election election(long pid) {
