@@ -38,6 +38,11 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-web</artifactId>
             <scope>test</scope>
@@ -190,7 +195,7 @@
                                 <configuration>
                                     <outputFile>${project.build.directory}/classpath.txt</outputFile>
                                     <!-- HttpCore is shaded: only modules of the same build see it as a dependency. -->
-                                    <excludeArtifactIds>httpcore5,spring-kafka,spring-rabbit,spring-jms,spring-integration-core,shedlock-core,shedlock-spring${nodes.excluded-jpa}</excludeArtifactIds>
+                                    <excludeArtifactIds>fixtures,httpcore5,spring-kafka,spring-rabbit,spring-jms,spring-integration-core,shedlock-core,shedlock-spring${nodes.excluded-jpa}</excludeArtifactIds>
                                     <includeTypes>jar</includeTypes>
                                 </configuration>
                             </execution>

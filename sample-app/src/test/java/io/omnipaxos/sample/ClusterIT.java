@@ -114,8 +114,7 @@ class ClusterIT {
                 .atMost(SOON)
                 .until(() -> stopped.process().tail().contains("settlement 2 begins"));
 
-        stopped.process().terminate();
-        stopped.process().awaitExit(SOON);
+        stopped.process().stop();
         Leading second = cluster.awaitLeader();
 
         assertThat(second.pid()).isNotEqualTo(first.pid());

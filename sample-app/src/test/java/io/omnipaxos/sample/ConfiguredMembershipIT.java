@@ -3,6 +3,7 @@ package io.omnipaxos.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.ProcessNode.Listener;
 import io.omnipaxos.sample.cluster.ContinuousWrites;
 import io.omnipaxos.sample.cluster.LeaderClaims;
 import io.omnipaxos.sample.cluster.SampleCluster;
@@ -60,23 +61,22 @@ class ConfiguredMembershipIT {
                 pid,
                 cluster.process(
                         "node-" + pid,
-                        "--omnipaxos.pid=" + pid,
-                        "--omnipaxos.storage.directory=" + cluster.directory().resolve("node-" + pid),
                         "--omnipaxos.reconfigure-from-peers=true",
                         "--omnipaxos.election-tick-timeout=30",
                         "--management.health.omnipaxos-sync.enabled=true",
                         "--management.endpoint.health.group.sync.include=omnipaxosSync"));
-        node.process().run(UnpackedSample.command());
+        node.process().embed(pid, Listener.WEB_SERVER);
+        node.process().use(UnpackedSample.command());
         return node;
     }
 
     /** Kills the leader while the last node restarts. */
     private void roll(long id, int size) {
         for (SampleNode node : List.of(nodes.get(2), nodes.get(1))) {
-            stop(node);
+            node.process().stop();
             start(id, size, List.of(node));
         }
-        stop(nodes.get(0));
+        nodes.get(0).process().stop();
         SampleNode leader = await("a leader")
                 .atMost(SOON)
                 .pollDelay(Duration.ZERO)
@@ -90,16 +90,11 @@ class ConfiguredMembershipIT {
         start(id, size, List.of(nodes.get(0), leader));
     }
 
-    private static void stop(SampleNode node) {
-        node.process().terminate();
-        node.process().awaitExit(SOON);
-    }
-
     private void start(long id, int size, List<SampleNode> starting) {
         List<String> file = new ArrayList<>(List.of("--omnipaxos.configuration-id=" + id));
         nodes.subList(0, size)
-                .forEach(peer -> file.add("--omnipaxos.peers." + peer.pid() + "=http://127.0.0.1:"
-                        + peer.process().port()));
+                .forEach(peer -> file.add(
+                        "--omnipaxos.peers." + peer.pid() + "=" + peer.process().url()));
         starting.forEach(node -> node.process().start(file.toArray(String[]::new)));
         starting.forEach(node -> until(
                 "node " + node.pid() + " is ready",

@@ -47,7 +47,7 @@ class DemoIT {
 
         demo.terminate();
 
-        demo.awaitExit(PATIENCE);
+        demo.process().awaitExit(PATIENCE);
         assertThat(children).noneMatch(ProcessHandle::isAlive);
         assertThat(present).noneMatch(ProcessHandle::isAlive);
     }
@@ -81,7 +81,7 @@ class DemoIT {
                         .content()
                         .contains("this node leads"));
         demo.terminate();
-        demo.awaitExit(PATIENCE);
+        demo.process().awaitExit(PATIENCE);
 
         demo.start();
         awaitChildren(demo);

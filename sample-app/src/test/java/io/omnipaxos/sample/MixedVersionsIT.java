@@ -3,6 +3,7 @@ package io.omnipaxos.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.sample.cluster.ContinuousWrites;
 import io.omnipaxos.sample.cluster.LeaderClaims;
 import io.omnipaxos.sample.cluster.ReleasedSample;
@@ -10,19 +11,16 @@ import io.omnipaxos.sample.cluster.SampleCluster;
 import io.omnipaxos.sample.cluster.SampleHttp.Answer;
 import io.omnipaxos.sample.cluster.SampleNode;
 import io.omnipaxos.sample.cluster.UnpackedSample;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.springframework.util.FileSystemUtils;
 
 /**
  * A cluster that the last release created is updated node by node and rolled back, while clients write through every node. No
@@ -45,9 +43,9 @@ class MixedVersionsIT {
 
     @Test
     @Tag("update")
-    void thePreviousReleaseIsUpdatedAndRolledBack() throws IOException {
-        List<String> present = UnpackedSample.command();
-        List<String> released = ReleasedSample.command();
+    void thePreviousReleaseIsUpdatedAndRolledBack() {
+        JavaCommand present = UnpackedSample.command();
+        JavaCommand released = ReleasedSample.command();
         cluster.start(
                 released,
                 UNHURRIED,
@@ -97,14 +95,8 @@ class MixedVersionsIT {
                 .untilAsserted(() -> assertThat(node.get(key).body()).isEqualTo(written.get(key)));
     }
 
-    /** How a node ends. */
-    private interface End {
-        void of(SampleNode node) throws IOException;
-    }
-
     private void terminate(SampleNode node) {
-        node.process().terminate();
-        node.process().awaitExit(SOON);
+        node.process().stop();
     }
 
     private void kill(SampleNode node) {
@@ -112,16 +104,15 @@ class MixedVersionsIT {
     }
 
     /** The others, which are of both versions, have to bring it up to date and let it vote again. */
-    private void killAndLoseItsDisk(SampleNode node) throws IOException {
+    private void killAndLoseItsDisk(SampleNode node) {
         node.process().kill();
-        Path disk = cluster.directory().resolve("node-" + node.pid());
-        assertThat(FileSystemUtils.deleteRecursively(disk)).isTrue();
+        node.process().deleteStorage();
     }
 
-    private void exchange(long pid, List<String> application, End end) throws IOException {
+    private void exchange(long pid, JavaCommand application, Consumer<SampleNode> end) {
         SampleNode node = cluster.node(pid);
-        end.of(node);
-        node.process().run(application);
+        end.accept(node);
+        node.process().use(application);
         node.process().start();
         await("node " + pid + " takes part").atMost(SOON).until(() -> takesPart(node));
         useEverything("with node " + pid + " exchanged,");

@@ -9,7 +9,6 @@ import io.omnipaxos.sample.cluster.SampleCluster;
 import io.omnipaxos.sample.cluster.SampleNode;
 import io.omnipaxos.sample.cluster.SampleProcess;
 import io.omnipaxos.sample.cluster.UnpackedSample;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.springframework.util.FileSystemUtils;
 
 /** Follows the manual's page on backup and recovery with real processes. */
 @Tag("long")
@@ -55,7 +53,7 @@ class RecoveryIT {
     }
 
     @Test
-    void nodesThatEachRanAloneDoNotLeadUntilOneIsChosen() throws IOException {
+    void nodesThatEachRanAloneDoNotLeadUntilOneIsChosen() {
         runAlone(1, "first");
         runAlone(2, "second");
 
@@ -139,7 +137,7 @@ class RecoveryIT {
         }
     }
 
-    private long loseAllDisksExcept(int survivor, String value) throws IOException {
+    private long loseAllDisksExcept(int survivor, String value) {
         long token = awaitAllVoting().token();
         put(cluster.node(survivor), "key", value);
         for (SampleNode lost : cluster.others(cluster.node(survivor))) {
@@ -158,8 +156,10 @@ class RecoveryIT {
 
     private void runAlone(int pid, String value) {
         SampleProcess alone = cluster.process(
-                "alone-" + pid, "--omnipaxos.pid=" + pid, "--omnipaxos.storage.directory=" + storage(pid));
-        alone.run(UnpackedSample.command());
+                "alone-" + pid,
+                "--omnipaxos.pid=" + pid,
+                "--omnipaxos.storage.directory=" + cluster.node(pid).process().storage());
+        alone.use(UnpackedSample.command());
         alone.start();
         put(new SampleNode(pid, alone), "key", value);
         alone.kill();
@@ -174,13 +174,9 @@ class RecoveryIT {
         }
     }
 
-    private void loseDisk(long pid) throws IOException {
+    private void loseDisk(long pid) {
         cluster.node(pid).process().kill();
-        FileSystemUtils.deleteRecursively(storage(pid));
-    }
-
-    private Path storage(long pid) {
-        return cluster.directory().resolve("node-" + pid);
+        cluster.node(pid).process().deleteStorage();
     }
 
     private String clusterField(int pid, String name) {

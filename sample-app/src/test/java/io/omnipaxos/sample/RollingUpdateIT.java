@@ -80,8 +80,7 @@ class RollingUpdateIT {
     }
 
     private void restart(SampleNode node, Writers writers) {
-        node.process().terminate();
-        node.process().awaitExit(SOON);
+        node.process().stop();
         int before = writers.acknowledged.size();
         await("others go on without node " + node.pid())
                 .atMost(SOON)

@@ -1,14 +1,13 @@
 package io.omnipaxos.benchmarks.cluster;
 
-import java.io.BufferedReader;
+import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.JavaCommand;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,21 +54,25 @@ final class RunningCluster implements AutoCloseable {
         ALL
     }
 
-    private record Node(List<String> arguments, Process process, BufferedReader out, PrintStream in) {
+    private record Node(List<String> arguments, ChildProcess process) {
+
+        void tell(String order) {
+            process.input().println(order);
+        }
 
         String ask(String question) throws IOException {
-            in.println(question);
+            tell(question);
             return answer();
         }
 
         String answer() throws IOException {
-            String line = out.readLine();
+            String line = process.output().readLine();
             while (line != null && !line.startsWith(MemberProcess.MARK)) {
                 System.err.println(line);
-                line = out.readLine();
+                line = process.output().readLine();
             }
             if (line == null) {
-                throw new IllegalStateException("a node ended: " + process);
+                throw new IllegalStateException("a node ended: " + arguments);
             }
             return line.substring(MemberProcess.MARK.length());
         }
@@ -77,7 +80,7 @@ final class RunningCluster implements AutoCloseable {
 
     RunningCluster(Library library, int size, boolean durable) throws IOException {
         directory = Files.createTempDirectory(Path.of("."), "benchmark");
-        List<Integer> ports = freePorts(size * library.portsPerNode());
+        List<Integer> ports = FreePorts.find(size * library.portsPerNode());
         String joined = ports.stream().map(String::valueOf).collect(Collectors.joining(","));
         try {
             for (int place = 0; place < size; place++) {
@@ -94,39 +97,16 @@ final class RunningCluster implements AutoCloseable {
         }
     }
 
-    private static Node start(List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx1g",
-                "-cp",
-                Library.of(arguments.get(0)).classPath(),
-                MemberProcess.class.getName()));
-        String options = System.getProperty("java-options", "");
-        if (!options.isEmpty()) {
-            command.addAll(
-                    1, List.of(options.replace("{place}", arguments.get(1)).split(" ", -1)));
-        }
-        command.addAll(arguments);
-        Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        return new Node(
-                arguments,
-                process,
-                process.inputReader(StandardCharsets.UTF_8),
-                new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8));
-    }
-
-    private static List<Integer> freePorts(int size) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
+    private static Node start(List<String> arguments) {
+        String options = System.getProperty("java-options", "").replace("{place}", arguments.get(1));
+        JavaCommand command = JavaCommand.of(
+                        MemberProcess.class.getName(),
+                        Library.of(arguments.get(0)).classPath())
+                .withoutOptions()
+                .options(options.isEmpty() ? new String[0] : options.split(" ", -1))
+                .options("-Xmx1g")
+                .arguments(arguments);
+        return new Node(arguments, command.startPiped(ProcessBuilder.Redirect.INHERIT));
     }
 
     /** Puts load on the node that leads. */
@@ -147,14 +127,14 @@ final class RunningCluster implements AutoCloseable {
     long interruption(Fault fault, int warmUpSeconds) throws IOException, InterruptedException {
         Node leader = leader();
         Node client = followerOf(leader);
-        client.in().println("gap " + warmUpSeconds + " " + GAP_SECONDS);
+        client.tell("gap " + warmUpSeconds + " " + GAP_SECONDS);
         TimeUnit.SECONDS.sleep(warmUpSeconds + 1);
-        signal(leader, fault.signal);
+        leader.process().signal(fault.signal);
         long gap = Long.parseLong(client.answer());
         if (fault == Fault.PAUSE) {
-            signal(leader, "CONT");
+            leader.process().signal("CONT");
         } else {
-            leader.process().waitFor();
+            leader.process().awaitExit();
             Node again = start(leader.arguments());
             nodes.set(nodes.indexOf(leader), again);
             var _ = again.answer();
@@ -166,9 +146,9 @@ final class RunningCluster implements AutoCloseable {
     long leaderlessAtShutdown(int seconds) throws IOException, InterruptedException {
         Node leader = leader();
         TimeUnit.SECONDS.sleep(seconds - 1);
-        nodes.forEach(node -> node.in().println("until " + !node.equals(leader) + " 2"));
+        nodes.forEach(node -> node.tell("until " + !node.equals(leader) + " 2"));
         TimeUnit.SECONDS.sleep(1);
-        signal(leader, Fault.END.signal);
+        leader.process().signal(Fault.END.signal);
         long ended = Long.parseLong(leader.answer());
         long began = Long.MAX_VALUE;
         for (Node node : nodes) {
@@ -180,12 +160,6 @@ final class RunningCluster implements AutoCloseable {
             throw new IllegalStateException("no node took over within a second");
         }
         return began - ended;
-    }
-
-    private static void signal(Node node, String signal) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + signal, String.valueOf(node.process().pid()))
-                .start()
-                .waitFor();
     }
 
     /**
@@ -202,9 +176,8 @@ final class RunningCluster implements AutoCloseable {
             case ALL -> nodes;
         };
         for (Node node : callers) {
-            node.in()
-                    .println("locks " + threads + " " + key.replace("@", "n" + nodes.indexOf(node)) + " " + awaitRelease
-                            + " " + seconds);
+            node.tell("locks " + threads + " " + key.replace("@", "n" + nodes.indexOf(node)) + " " + awaitRelease + " "
+                    + seconds);
         }
         double rate = 0;
         for (Node node : callers) {
@@ -229,7 +202,7 @@ final class RunningCluster implements AutoCloseable {
     long killLeader() throws IOException, InterruptedException {
         Node leader = leader();
         long killed = System.nanoTime();
-        leader.process().destroyForcibly().waitFor();
+        leader.process().kill();
         var _ = followerOf(leader).ask("commit");
         return System.nanoTime() - killed;
     }
@@ -266,18 +239,10 @@ final class RunningCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(node -> node.in().close());
+        nodes.forEach(node -> node.process().input().close());
         for (Node node : nodes) {
-            try {
-                if (!node.process().waitFor(10, TimeUnit.SECONDS)) {
-                    node.process().destroyForcibly();
-                }
-                node.out().close();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                node.process().destroyForcibly();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+            if (!node.process().exitsWithin(Duration.ofSeconds(10))) {
+                node.process().kill();
             }
         }
         deleteFiles();

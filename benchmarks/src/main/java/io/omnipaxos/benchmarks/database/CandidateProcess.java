@@ -1,10 +1,9 @@
 package io.omnipaxos.benchmarks.database;
 
+import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,14 +16,13 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 /** A process that is a candidate in both libraries, so that one signal is the same fault for both. Its leader writes continuously. */
 public final class CandidateProcess implements AutoCloseable {
 
-    private final Process process;
+    private final ChildProcess process;
     private final Map<String, CompletableFuture<Long>> events = new ConcurrentHashMap<>();
 
-    CandidateProcess(String url) throws IOException {
+    CandidateProcess(String url) {
         process = Candidates.launch(CandidateProcess.class, url);
-        Thread reader = new Thread(() -> process.inputReader(StandardCharsets.UTF_8)
-                .lines()
-                .forEach(line -> event(line).complete(System.nanoTime())));
+        Thread reader = new Thread(
+                () -> process.output().lines().forEach(line -> event(line).complete(System.nanoTime())));
         reader.setDaemon(true);
         reader.start();
     }
@@ -41,15 +39,13 @@ public final class CandidateProcess implements AutoCloseable {
                 .join();
     }
 
-    void signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
-                .start()
-                .waitFor();
+    void signal(String name) {
+        process.signal(name);
     }
 
     @Override
     public void close() {
-        process.toHandle().destroyForcibly();
+        process.close();
     }
 
     public static void main(String[] arguments) throws InterruptedException {

@@ -1,10 +1,10 @@
 package io.omnipaxos.benchmarks.database;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.internal.node.apply.Services;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -26,18 +26,12 @@ final class Candidates {
     private Candidates() {}
 
     /** Starts a process that uses the database. */
-    static Process launch(Class<?> main, String url) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Dlevel=" + LEVEL,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        main.getName(),
-                        url)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+    static ChildProcess launch(Class<?> main, String url) {
+        return JavaCommand.of(main)
+                .withoutOptions()
+                .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dlevel=" + LEVEL)
+                .arguments(url)
+                .startPiped(ProcessBuilder.Redirect.INHERIT);
     }
 
     static HikariDataSource pool(String url) {

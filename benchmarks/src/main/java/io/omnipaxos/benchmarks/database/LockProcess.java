@@ -1,9 +1,9 @@
 package io.omnipaxos.benchmarks.database;
 
+import io.omnipaxos.fixtures.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -27,9 +27,7 @@ public final class LockProcess implements AutoCloseable {
     private static final String MARK = "@ ";
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
-    private final Process process;
-    private final BufferedReader answers;
-    private final PrintStream orders;
+    private final ChildProcess process;
 
     /**
      * Threads that lock, hold and release a key again and again.
@@ -44,20 +42,19 @@ public final class LockProcess implements AutoCloseable {
     /** What a process did in one turn. */
     record Turn(List<Hold> holds, long statements, long statementsInSecondHalf) {}
 
-    LockProcess(String url) throws IOException {
+    LockProcess(String url) {
         process = Candidates.launch(LockProcess.class, url);
-        answers = process.inputReader(StandardCharsets.UTF_8);
-        orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     }
 
     void begin(LockLibrary library, Load load, long endNanos) {
         String key = load.key().replace("@", String.valueOf(process.pid()));
-        orders.println(library + " " + key + " " + load.threads() + " " + load.holdMillis() + " " + endNanos);
+        process.input().println(library + " " + key + " " + load.threads() + " " + load.holdMillis() + " " + endNanos);
     }
 
     /** Waits for the end of the turn. */
     Turn finish() throws IOException {
         List<Hold> holds = new ArrayList<>();
+        BufferedReader answers = process.output();
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             String[] words = line.split(" ", -1);
             if (!line.startsWith(MARK)) {
@@ -74,7 +71,7 @@ public final class LockProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {

@@ -43,7 +43,8 @@ public final class JobBurstBenchmark {
         String cron = times.stream()
                 .map(time -> String.valueOf(time % 60))
                 .collect(Collectors.joining(",", "--cron=", " * * * * *"));
-        try (JobCluster cluster = new JobCluster(arguments, ManyJobs.class, cron, "--jobs=" + JOBS)) {
+        try (JobCluster cluster =
+                new JobCluster(arguments, JobCluster.NODES.size(), ManyJobs.class, cron, "--jobs=" + JOBS)) {
             cluster.start(JobCluster.NODES);
             var _ = cluster.awaitLeader();
             if (Instant.now().getEpochSecond() > first - 2) {

@@ -54,7 +54,7 @@ public final class JobFaultBenchmark {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        try (JobCluster cluster = new JobCluster(arguments, ComparedJobs.class)) {
+        try (JobCluster cluster = new JobCluster(arguments, JobCluster.NODES.size(), ComparedJobs.class)) {
             new JdbcTemplate(new DriverManagerDataSource(arguments[1]))
                     .execute(
                             "CREATE TABLE IF NOT EXISTS shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP NOT NULL,"

@@ -4,21 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.support.Application;
-import io.omnipaxos.fixtures.ChildProcess;
-import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode;
+import io.omnipaxos.fixtures.ProcessNode.Listener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.WhileLeader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
@@ -35,19 +33,23 @@ class RecurringPausesProcessProgram {
 
     private static final int MESSAGES_UNTIL_WARM = 120;
 
-    private final List<Integer> ports = FreePorts.find(PIDS.size());
-    private final List<ChildProcess> processes = new ArrayList<>();
+    private final ProcessCluster<ProcessNode> cluster = ProcessCluster.of(
+            PIDS.size(),
+            DIRECTORY,
+            JavaCommand.withoutTestKit(Shop.class.getName(), System.getProperty("java.class.path")));
 
     @AfterEach
     void stopAllNodes() {
-        processes.forEach(ChildProcess::close);
+        cluster.close();
     }
 
     @Test
     void onlyTheFirstPauseOfANodeChangesTheLeader() throws IOException {
         Files.createDirectories(DIRECTORY);
         Files.createFile(SENT);
-        PIDS.forEach(this::launch);
+        cluster.set(List.of("spring.main.web-application-type=none", "spring.main.keep-alive=true"));
+        cluster.connect(Listener.PEER_SERVER);
+        cluster.start();
         await().until(() -> PIDS.stream().allMatch(pid -> Files.exists(DIRECTORY.resolve("ready-" + pid))));
         awaitMessages(MESSAGES_UNTIL_WARM);
         pauseEachNode();
@@ -61,7 +63,7 @@ class RecurringPausesProcessProgram {
     }
 
     private void pauseEachNode() throws IOException {
-        for (ChildProcess process : processes) {
+        for (ProcessNode process : cluster.nodes()) {
             process.pause();
             CompletableFuture.runAsync(process::resume, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
                     .join();
@@ -72,26 +74,6 @@ class RecurringPausesProcessProgram {
     private static void awaitMessages(int further) throws IOException {
         int before = Files.readAllLines(SENT).size();
         await("further messages").until(() -> Files.readAllLines(SENT).size() >= before + further);
-    }
-
-    private void launch(int pid) {
-        // The test kit would replace the default timings.
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.contains("omnipaxos-spring-boot-starter-test"))
-                .collect(Collectors.joining(File.pathSeparator));
-        List<String> command = ChildProcess.java();
-        command.addAll(List.of(
-                "-cp",
-                classPath,
-                Shop.class.getName(),
-                "--spring.main.web-application-type=none",
-                "--spring.main.keep-alive=true",
-                "--omnipaxos.pid=" + pid,
-                "--omnipaxos.transport.address=127.0.0.1",
-                "--omnipaxos.transport.port=" + ports.get(pid - 1),
-                "--omnipaxos.storage.directory=" + DIRECTORY.resolve("node-" + pid)));
-        PIDS.forEach(peer -> command.add("--omnipaxos.peers." + peer + "=http://127.0.0.1:" + ports.get(peer - 1)));
-        processes.add(ChildProcess.start(new ProcessBuilder(command), DIRECTORY.resolve("node-" + pid + ".log")));
     }
 
     @Application(modules = {})

@@ -3,19 +3,18 @@ package io.omnipaxos.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.fixtures.ChildProcess;
-import io.omnipaxos.fixtures.FreePorts;
-import java.io.File;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode;
+import io.omnipaxos.fixtures.ProcessNode.Listener;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.springframework.http.MediaType;
@@ -39,8 +38,7 @@ public final class BillingCluster implements AutoCloseable {
     /** Long enough for a failover from the usual lease, and within the extended one. */
     private static final Duration SHORT_PAUSE = Duration.ofMillis(1500);
 
-    private final List<Integer> ports = FreePorts.find(PIDS.size());
-    private final Map<Integer, ChildProcess> processes = new TreeMap<>();
+    private final ProcessCluster<ProcessNode> processes = new ProcessCluster<>();
     private final RestClient http = RestClient.create();
     private final String url;
     private final Path directory;
@@ -65,23 +63,35 @@ public final class BillingCluster implements AutoCloseable {
                 create table run_start (job text);
                 create table fee (due bigint, broken boolean, booked int);
                 create table batch as select false as closed""");
-        PIDS.forEach(pid -> launch(pid, classPath));
+        PIDS.forEach(pid -> processes.add(new ProcessNode("node-" + pid, directory, command(classPath))));
+        processes.connect(Listener.WEB_SERVER);
+        processes.set(List.of(
+                "spring.datasource.url=" + url,
+                "spring.task.scheduling.pool.size=" + (JOBS.size() + 1),
+                "fees.cron=" + feesCron,
+                "management.endpoints.web.exposure.include=health,omnipaxos",
+                "management.endpoint.omnipaxos.access=unrestricted",
+                "management.health.omnipaxos-sync.enabled=true",
+                "management.endpoint.health.group.sync.include=omnipaxosSync",
+                "omnipaxos.fencing.initialize-schema=always"));
+        processes.start();
         PIDS.forEach(this::awaitInSync);
     }
 
     /** Shuts a node down gracefully, and starts it with its data. */
     void replace(int pid, String classPath) {
         addItems();
-        processes.get(pid).terminate();
-        processes.get(pid).awaitExit(PATIENCE);
-        launch(pid, classPath);
+        ProcessNode node = processes.node(pid);
+        node.stop();
+        node.use(command(classPath));
+        node.start();
         awaitInSync(pid);
         awaitProgress();
     }
 
     public void pauseBriefly(int pid) {
         addItems();
-        ChildProcess process = processes.get(pid);
+        ProcessNode process = processes.node(pid);
         process.pause();
         CompletableFuture.runAsync(
                         process::resume,
@@ -115,7 +125,7 @@ public final class BillingCluster implements AutoCloseable {
         earlierRuns += outcomes.length;
     }
 
-    /** Applies from the next start of each node. */
+    /** Must precede {@link #start}. */
     void scheduleFees() {
         feesCron = "*/5 * * * * *";
     }
@@ -200,40 +210,15 @@ public final class BillingCluster implements AutoCloseable {
         return sql.queryForObject("select count(*) from booking", Integer.class);
     }
 
-    private void launch(int pid, String classPath) {
-        List<String> command = ChildProcess.java();
-        command.addAll(List.of(
-                "-cp",
-                withoutTestKit(classPath),
-                "com.example.programs.BillingNode",
-                "--server.address=127.0.0.1",
-                "--server.port=" + ports.get(pid - 1),
-                "--spring.datasource.url=" + url,
-                "--spring.task.scheduling.pool.size=" + (JOBS.size() + 1),
-                "--fees.cron=" + feesCron,
-                "--management.endpoints.web.exposure.include=health,omnipaxos",
-                "--management.endpoint.omnipaxos.access=unrestricted",
-                "--management.health.omnipaxos-sync.enabled=true",
-                "--management.endpoint.health.group.sync.include=omnipaxosSync",
-                "--omnipaxos.pid=" + pid,
-                "--omnipaxos.storage.directory=" + directory.resolve("node-" + pid),
-                "--omnipaxos.fencing.initialize-schema=always"));
-        PIDS.forEach(peer -> command.add("--omnipaxos.peers." + peer + "=" + urlOf(peer)));
-        processes.put(pid, ChildProcess.start(new ProcessBuilder(command), directory.resolve("node-" + pid + ".log")));
-    }
-
-    /** The test kit would replace the defaults of an application. */
-    private static String withoutTestKit(String classPath) {
-        return Stream.of(classPath.split(File.pathSeparator))
-                .filter(entry -> !entry.contains("omnipaxos-spring-boot-starter-test"))
-                .collect(Collectors.joining(File.pathSeparator));
+    private static JavaCommand command(String classPath) {
+        return JavaCommand.withoutTestKit("com.example.programs.BillingNode", classPath);
     }
 
     private void awaitInSync(int pid) {
-        patiently("node " + pid + " in sync")
-                .failFast(
-                        "node " + pid + " has exited; see " + directory,
-                        () -> !processes.get(pid).isAlive())
+        processes
+                .node(pid)
+                .await("is in sync", PATIENCE)
+                .ignoreExceptionsInstanceOf(RestClientException.class)
                 .until(() -> get(pid, "health/sync").path("status").asString().equals("UP"));
     }
 
@@ -242,7 +227,7 @@ public final class BillingCluster implements AutoCloseable {
     }
 
     private String urlOf(int pid) {
-        return "http://127.0.0.1:" + ports.get(pid - 1);
+        return processes.node(pid).url();
     }
 
     private static ConditionFactory patiently(String condition) {
@@ -251,7 +236,7 @@ public final class BillingCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.values().forEach(ChildProcess::close);
+        processes.close();
         connection.destroy();
     }
 }

@@ -3,6 +3,7 @@ package io.omnipaxos.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -87,14 +88,14 @@ record CompiledPrograms(Path classes, List<String> classNames) {
     }
 
     private static void compileKotlin(Library release, Path sources, Path classes) throws IOException {
-        List<String> command = ChildProcess.java();
-        command.addAll(List.of("-Xmx512m", "-cp", System.getProperty("java.class.path")));
-        command.add("org.jetbrains.kotlin.cli.jvm.K2JVMCompiler");
-        command.addAll(List.of("-no-stdlib", "-jvm-target", "25", "-java-parameters"));
-        command.addAll(List.of("-d", classes.toString(), "-cp", release.classPath(List.of())));
-        command.addAll(List.of(sources.toString(), SUPPORT.toString()));
+        JavaCommand command = JavaCommand.of(
+                        "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler", System.getProperty("java.class.path"))
+                .options("-Xmx512m")
+                .arguments("-no-stdlib", "-jvm-target", "25", "-java-parameters")
+                .arguments("-d", classes.toString(), "-cp", release.classPath(List.of()))
+                .arguments(sources.toString(), SUPPORT.toString());
         Path log = classes.resolve("kotlinc.log");
-        try (ChildProcess compiler = ChildProcess.start(new ProcessBuilder(command), log)) {
+        try (ChildProcess compiler = command.start(log)) {
             assertThat(compiler.awaitExit(Duration.ofMinutes(5)))
                     .as(() -> ChildProcess.tail(log))
                     .isZero();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.DatabaseServer;
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PostgresServer;
 import java.io.IOException;
@@ -86,26 +87,26 @@ final class ProgramRun {
                 .bind("127.0.0.1")
                 .setting("save \"\"")
                 .build();
-        List<String> command = ChildProcess.java();
-        command.addAll(List.of(
-                // Rare collections, because each one pauses all nodes.
-                "-Xms640m",
-                "-Xmx640m",
-                "-XX:MetaspaceSize=256m",
-                "-XX:ReservedCodeCacheSize=160m",
-                // Otherwise it is the first server's temporary directory, which later servers race to create again.
-                "-Dcatalina.home=" + directory.toAbsolutePath(),
-                "-Dspring.main.banner-mode=off",
-                "-Dspring.data.redis.host=127.0.0.1",
-                "-Dspring.data.redis.port=" + redisPort,
-                "-Dprograms.database-url=" + database.url(database.administrator())));
-        command.addAll(List.of("-cp", classPath, "com.example.support.Runner"));
-        command.addAll(names);
+        JavaCommand command = JavaCommand.of("com.example.support.Runner", classPath)
+                .options(
+                        // Rare collections, because each one pauses all nodes.
+                        "-Xms640m",
+                        "-Xmx640m",
+                        "-XX:MetaspaceSize=256m",
+                        "-XX:ReservedCodeCacheSize=160m",
+                        // Otherwise it is the first server's temporary directory, which later servers race to create
+                        // again.
+                        "-Dcatalina.home=" + directory.toAbsolutePath(),
+                        "-Dspring.main.banner-mode=off",
+                        "-Dspring.data.redis.host=127.0.0.1",
+                        "-Dspring.data.redis.port=" + redisPort,
+                        "-Dprograms.database-url=" + database.url(database.administrator()))
+                .arguments(names)
+                .directory(directory);
         try (database) {
             redis.start();
             database.create();
-            try (ChildProcess process =
-                    ChildProcess.start(new ProcessBuilder(command).directory(directory.toFile()), log())) {
+            try (ChildProcess process = command.start(log())) {
                 assertThat(process.awaitExit(TIMEOUT))
                         .as(() -> ChildProcess.tail(log()))
                         .isZero();

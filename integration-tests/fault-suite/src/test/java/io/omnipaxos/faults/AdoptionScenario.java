@@ -194,7 +194,7 @@ final class AdoptionScenario {
 
     private void killInRun(String name) throws IOException {
         Node node = awaitLongRun();
-        node.process().kill();
+        node.kill();
         long struck = System.currentTimeMillis();
         run.start(List.of(node));
         proceedUntil(struck + LockedJob.LOCK_AT_MOST);
@@ -203,10 +203,10 @@ final class AdoptionScenario {
 
     private void pauseInRun(String name) {
         Node node = awaitLongRun();
-        node.process().pause();
+        node.pause();
         long struck = System.currentTimeMillis();
         proceedUntil(began + HEALED);
-        node.process().resume();
+        node.resume();
         endStep(name, Kind.OUTAGE, struck, began, List.of(node, other(node)));
     }
 
@@ -239,7 +239,7 @@ final class AdoptionScenario {
 
     private void endStep(String name, Kind kind, long struck, long from, List<Node> survivors) {
         awaitNextStep();
-        nodes().forEach(Run::requireAlive);
+        nodes().forEach(Node::requireAlive);
         Step step = new Step(
                 name,
                 kind,

@@ -33,7 +33,7 @@ final class AimedFaults {
     void kill(Run run) throws IOException {
         Aim aim = kills.draw();
         Node victim = trap(run, aim);
-        victim.process().kill();
+        victim.kill();
         Files.delete(aim.reached(run.cluster().directory()));
         run.start(List.of(victim));
     }
@@ -41,7 +41,7 @@ final class AimedFaults {
     void pause(Run run) throws IOException {
         Aim aim = pauses.draw();
         Node victim = trap(run, aim);
-        victim.process().pause();
+        victim.pause();
         if (fenced && aim.point() == Aim.Point.BEFORE_COMMIT) {
             // The verified transaction blocks its successor, so only the other workloads show that there is one.
             run.proceed(1.2);
@@ -51,7 +51,7 @@ final class AimedFaults {
         }
         run.proceed(0.1, 0.4);
         Files.delete(aim.reached(run.cluster().directory()));
-        victim.process().resume();
+        victim.resume();
     }
 
     private static Node trap(Run run, Aim aim) throws IOException {

@@ -237,7 +237,7 @@ final class DefaultsScenario {
     /** Leaves the new process cut off, so that it returns in mid-run however long it takes to start. */
     private Node replaceDisk(Strike strike) throws IOException {
         Node follower = run.cluster().nodesExcept(gather()).get(strike.follower());
-        follower.process().kill();
+        follower.kill();
         follower.deleteStorage();
         follower.links().forEach(link -> link.cut(Relay.Fault.REFUSE));
         long since = System.nanoTime();
@@ -303,7 +303,7 @@ final class DefaultsScenario {
             case OUTAGE -> cut(run.cluster().links(), strike);
             case CUT_OFF -> cut(leader.links(), strike);
             case KILL -> {
-                leader.process().kill();
+                leader.kill();
                 Run.polling("the other nodes finish the polled items")
                         .atMost(Progress.BOUND)
                         .until(() -> ShopJob.ALL.stream()
@@ -317,9 +317,9 @@ final class DefaultsScenario {
     }
 
     private static void pause(Node node, Strike strike) {
-        node.process().pause();
+        node.pause();
         Run.proceed(strike.incident().length());
-        node.process().resume();
+        node.resume();
     }
 
     private static void stall(List<Node> followers, Strike strike) throws IOException {
@@ -388,6 +388,6 @@ final class DefaultsScenario {
     }
 
     private ConditionFactory bounded(String description) {
-        return Run.polling(description).atMost(Progress.BOUND).failFast(() -> nodes.forEach(Run::requireAlive));
+        return Run.polling(description).atMost(Progress.BOUND).failFast(() -> nodes.forEach(Node::requireAlive));
     }
 }

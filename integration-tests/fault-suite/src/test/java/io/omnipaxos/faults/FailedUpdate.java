@@ -28,7 +28,7 @@ final class FailedUpdate {
         update(run, second, version);
         await(run, second, Kind.ONCE_DECLARED, id);
         run.proceed(0.1, 0.4);
-        first.process().kill();
+        first.kill();
         await(run, second, Kind.ONCE_DONE, id);
         run.awaitState(second, NodeApplication.READY, Long.MIN_VALUE);
 

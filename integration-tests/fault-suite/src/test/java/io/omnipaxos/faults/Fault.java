@@ -36,9 +36,9 @@ enum Fault {
         @Override
         void inject(Run run) {
             Node victim = run.victim();
-            victim.process().pause();
+            victim.pause();
             run.proceedWithout(victim);
-            victim.process().resume();
+            victim.resume();
         }
     },
 
@@ -64,9 +64,9 @@ enum Fault {
             Node operator = run.anyOf(run.cluster().nodesExcept(victim));
             run.apply(operator, Condition.FORCED_RELEASE);
             run.proceed(0.3, 0.6);
-            victim.process().pause();
+            victim.pause();
             run.proceed(0.1, 1.2);
-            victim.process().resume();
+            victim.resume();
             operator.deactivate(Condition.FORCED_RELEASE);
         }
     },
@@ -156,7 +156,7 @@ enum Fault {
         @Override
         void inject(Run run) throws IOException {
             Node leader = run.leader();
-            leader.process().kill();
+            leader.kill();
             run.start(List.of(leader));
         }
     },
@@ -165,9 +165,9 @@ enum Fault {
         @Override
         void inject(Run run) {
             Node leader = run.leader();
-            leader.process().pause();
+            leader.pause();
             run.proceed(1.5, 2);
-            leader.process().resume();
+            leader.resume();
         }
     },
 
@@ -263,7 +263,7 @@ enum Fault {
         @Override
         void inject(Run run) throws IOException {
             Node victim = run.victim();
-            victim.process().kill();
+            victim.kill();
             victim.deleteStorage();
             run.start(List.of(victim));
         }

@@ -120,10 +120,10 @@ final class RelayScenario {
 
     /** Pauses first, so that the transaction cannot end between the probe and the pause. */
     private boolean pauseIfLocked(Node leader) {
-        leader.process().pause();
+        leader.pause();
         boolean locked = Outbox.FENCED.isLocked(jdbc);
         if (!locked) {
-            leader.process().resume();
+            leader.resume();
         }
         return locked;
     }
@@ -131,20 +131,20 @@ final class RelayScenario {
     private void inject(Strike strike, Node leader, long struck) throws IOException, SQLException {
         switch (strike) {
             case KILL -> {
-                leader.process().kill();
+                leader.kill();
                 reportTakeover(awaitSuccessor(Kind.RELAY_COMMITTED, leader, struck), leader, struck);
                 run.start(List.of(leader));
             }
             case SHORT_PAUSE -> {
-                leader.process().pause();
+                leader.pause();
                 // Shorter or a little longer than the default lease, so that the leadership may last, lapse or move.
                 run.proceed(0.04, embedded ? 0.25 : 1.2);
-                leader.process().resume();
+                leader.resume();
             }
             case LONG_PAUSE -> {
                 run.proceed(1.5, 2);
                 awaitSuccessor(Kind.RELAY_COMMITTED, leader, struck);
-                leader.process().resume();
+                leader.resume();
             }
             case RESIGNATION -> {
                 leader.activate(Condition.RESIGNATION);

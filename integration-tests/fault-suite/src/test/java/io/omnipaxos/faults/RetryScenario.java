@@ -108,13 +108,13 @@ final class RetryScenario {
     private void inject(Strike strike, Node leader) throws IOException {
         switch (strike) {
             case KILL -> {
-                leader.process().kill();
+                leader.kill();
                 run.start(List.of(leader));
             }
             case PAUSE -> {
-                leader.process().pause();
+                leader.pause();
                 Run.proceed(Duration.ofSeconds(12));
-                leader.process().resume();
+                leader.resume();
             }
             case DATABASE_RESTART -> {
                 run.cluster().database().server().stop();
@@ -122,7 +122,7 @@ final class RetryScenario {
                 run.cluster().database().server().start();
             }
             case FULL_STOP -> {
-                run.cluster().nodes().forEach(node -> node.process().kill());
+                run.cluster().nodes().forEach(node -> node.kill());
                 run.start(run.cluster().nodes());
             }
         }

@@ -15,7 +15,7 @@ import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.faults.workload.Workload;
-import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.ProcessCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +37,7 @@ record Run(
         AimedFaults aimed) {
 
     private static final Duration STATE_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     /** Returns the leader in half of the calls, and otherwise any node. */
     Node victim() {
@@ -132,15 +133,14 @@ record Run(
     }
 
     void killAndRestart(Node victim) throws IOException {
-        victim.process().kill();
+        victim.kill();
         proceedWithout(victim);
         start(List.of(victim));
     }
 
     /** Shuts the nodes down gracefully, all at once. */
     void stop(List<Node> nodes) {
-        nodes.forEach(node -> node.process().terminate());
-        nodes.forEach(node -> node.process().awaitExit());
+        ProcessCluster.stop(nodes);
     }
 
     /** Activates a condition, and waits until the node confirms it. */
@@ -160,9 +160,9 @@ record Run(
 
     /** Waits until the current process of a node records a matching event. It may still be starting. */
     void awaitOn(Node node, String description, long since, Predicate<Event> condition) {
-        polling(node.name() + " " + description)
-                .atMost(STATE_TIMEOUT)
-                .failFast(() -> requireAlive(node))
+        node.await(description, STATE_TIMEOUT)
+                .dontCatchUncaughtExceptions()
+                .pollInterval(POLL_INTERVAL)
                 .until(() -> history.read()
                         .since(since)
                         .anyMatch(event -> event.source().equals(node.source()) && condition.test(event)));
@@ -205,18 +205,12 @@ record Run(
                 .toList();
         polling("all workloads make progress")
                 .atMost(Progress.BOUND.plusSeconds(1))
-                .failFast(() -> nodes.forEach(Run::requireAlive))
+                .failFast(() -> nodes.forEach(Node::requireAlive))
                 .until(() -> dues.stream()
                         .allMatch(due -> Progress.missing(history.read(), due).isEmpty()));
     }
 
-    static void requireAlive(Node node) {
-        if (!node.process().isAlive()) {
-            throw new AssertionError(node.name() + " exited unexpectedly:\n" + ChildProcess.tail(node.log()));
-        }
-    }
-
     static ConditionFactory polling(String description) {
-        return await(description).dontCatchUncaughtExceptions().pollInterval(Duration.ofMillis(300));
+        return await(description).dontCatchUncaughtExceptions().pollInterval(POLL_INTERVAL);
     }
 }

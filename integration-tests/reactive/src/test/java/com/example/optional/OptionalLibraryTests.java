@@ -3,14 +3,12 @@ package com.example.optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.ChildProcess;
-import java.io.File;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,19 +35,14 @@ class OptionalLibraryTests {
 
     /** Returns the log of loaded classes. */
     private String run(String absentJars, Class<?> application) throws IOException {
-        List<String> command = ChildProcess.java();
-        command.addAll(List.of(
-                "-Xlog:class+load:file=classes.log",
-                "-cp",
-                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                        .filter(entry -> !new File(entry).getName().matches(".*(" + absentJars + ").*"))
-                        .collect(Collectors.joining(File.pathSeparator)),
-                application.getName(),
-                "--spring.main.web-application-type=none",
-                "--omnipaxos.scheduling.record-runs=true"));
+        String classPath = JavaCommand.classPath(Repository.classPath()
+                .filter(entry -> !entry.getFileName().toString().matches(".*(" + absentJars + ").*")));
+        JavaCommand command = JavaCommand.of(application.getName(), classPath)
+                .options("-Xlog:class+load:file=classes.log")
+                .arguments("--spring.main.web-application-type=none", "--omnipaxos.scheduling.record-runs=true")
+                .directory(directory);
         Path log = directory.resolve("application.log");
-        try (ChildProcess process =
-                ChildProcess.start(new ProcessBuilder(command).directory(directory.toFile()), log)) {
+        try (ChildProcess process = command.start(log)) {
             assertThat(process.awaitExit(Duration.ofMinutes(2)))
                     .as(() -> ChildProcess.tail(log))
                     .isZero();

@@ -2,9 +2,12 @@ package com.example.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.JavaCommand;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,34 +30,28 @@ class StartupChecksIT {
 
     @Test
     void aMisplacedModeFailsTheStartup() throws Exception {
-        assertThat(java(Map.of("SPRING_OMNIPAXOS_MODE", "database"), MAIN))
+        assertThat(run(java(MAIN), Map.of("SPRING_OMNIPAXOS_MODE", "database")))
                 .contains(FAILED, "SPRING_OMNIPAXOS_MODE is ignored: the property is called omnipaxos.mode");
     }
 
     @Test
     void anAotProcessedApplicationStartsOnlyWithPropertiesThatSelectItsBeans() throws Exception {
         processAheadOfTime();
-        String[] start = {"-Dspring.aot.enabled=true", MAIN};
+        JavaCommand start = java(MAIN).options("-Dspring.aot.enabled=true");
 
-        assertThat(java(Map.of("OMNIPAXOS_MODE", "embedded"), start))
+        assertThat(run(start, Map.of("OMNIPAXOS_MODE", "embedded")))
                 .contains("Starting AOT-processed", "health indicator: true");
         String refusal =
-                java(Map.of("OMNIPAXOS_MODE", "database", "MANAGEMENT_HEALTH_OMNIPAXOSSYNC_ENABLED", "true"), start);
+                run(start, Map.of("OMNIPAXOS_MODE", "database", "MANAGEMENT_HEALTH_OMNIPAXOSSYNC_ENABLED", "true"));
         assertThat(refusal)
                 .contains(FAILED, "omnipaxos.mode is DATABASE", "process-aot")
                 .doesNotContain("management.health.omnipaxos-sync.enabled");
     }
 
     private void processAheadOfTime() throws Exception {
-        String output = java(
-                Map.of(),
-                SpringApplicationAotProcessor.class.getName(),
-                MAIN,
-                "sources",
-                "resources",
-                "classes",
-                "com.example",
-                "startup");
+        JavaCommand processor = java(SpringApplicationAotProcessor.class.getName())
+                .arguments(MAIN, "sources", "resources", "classes", "com.example", "startup");
+        String output = run(processor, Map.of());
         List<String> arguments = new ArrayList<>(List.of(
                 "-proc:none",
                 "-cp",
@@ -71,27 +68,17 @@ class StartupChecksIT {
                 .isZero();
     }
 
+    private JavaCommand java(String main) throws Exception {
+        return JavaCommand.of(main, classPath())
+                .options("-Xmx256m", "-Domnipaxos.storage.type=memory")
+                .directory(directory);
+    }
+
     /** Runs a JVM to its end and returns its output. */
-    private String java(Map<String, String> variables, String... arguments) throws Exception {
+    private String run(JavaCommand command, Map<String, String> variables) throws Exception {
         Path log = Files.createTempFile(directory, "java", ".log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Domnipaxos.storage.type=memory",
-                "-cp",
-                classPath()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().putAll(variables);
-        Process process = builder.start();
-        try {
-            process.waitFor();
-        } finally {
-            process.destroyForcibly();
+        try (ChildProcess process = command.variables(variables).start(log)) {
+            process.awaitExit(Duration.ofMinutes(5));
         }
         return Files.readString(log);
     }

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.jayway.jsonpath.DocumentContext;
 import com.jayway.jsonpath.JsonPath;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode;
+import io.omnipaxos.fixtures.ProcessNode.Listener;
+import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,28 +42,43 @@ import org.springframework.util.FileSystemUtils;
 class ClusterIT {
 
     private static final String ENDPOINT = "/actuator/omnipaxos";
+    private static final List<String> PROPERTIES = List.of(
+            "omnipaxos.election-tick-timeout=30",
+            "omnipaxos.dashboard.enabled=true",
+            "management.endpoints.web.exposure.include=*",
+            "management.endpoint.omnipaxos.access=unrestricted",
+            "management.endpoint.health.show-details=always",
+            "management.health.omnipaxos-sync.enabled=true",
+            "spring.jackson.property-naming-strategy=SNAKE_CASE",
+            "spring.jackson.default-property-inclusion=non_null");
 
-    final Path directory =
-            Path.of("target", "clusters", getClass().getSimpleName()).toAbsolutePath();
-    final List<Node> nodes = new ArrayList<>();
-    final List<Integer> ports = List.of(Node.freePort(), Node.freePort(), Node.freePort());
+    private final List<Node> nodes = new ArrayList<>();
 
+    private ProcessCluster<ProcessNode> cluster;
     private OtlpReceiver otlp;
 
     @BeforeAll
     void start() throws Exception {
         otlp = new OtlpReceiver();
+        Path directory = Path.of("target", "clusters", getClass().getSimpleName());
         FileSystemUtils.deleteRecursively(directory);
-        Files.createDirectories(directory);
+        String classPath =
+                "target/test-classes" + File.pathSeparator + Files.readString(Path.of("target/classpath.txt"));
+        cluster = ProcessCluster.of(
+                3,
+                directory,
+                JavaCommand.of(LedgerApplication.class.getName(), classPath).options("-Xmx256m"));
+        cluster.connect(Listener.WEB_SERVER);
+        cluster.set(PROPERTIES);
+        cluster.set(AlertRules.settingsOfTheManual());
+        cluster.set(otlp.properties());
         HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         for (int pid = 1; pid <= 3; pid++) {
-            List<String> properties = new ArrayList<>(properties(pid));
-            properties.addAll(AlertRules.settingsOfTheManual());
-            properties.addAll(otlp.properties());
-            properties.add("HOSTNAME=node-" + pid);
-            nodes.add(new Node(pid, Node.launch(properties, log(pid)), url(pid), client));
+            cluster.node(pid).set("HOSTNAME", "node-" + pid);
+            nodes.add(new Node(pid, cluster.node(pid), client));
         }
+        cluster.start();
         eventually().atMost(Duration.ofMinutes(4)).untilAsserted(() -> {
             for (Node node : nodes) {
                 node.get("/actuator/health/readiness");
@@ -69,31 +89,8 @@ class ClusterIT {
 
     @AfterAll
     void stop() throws IOException {
-        nodes.forEach(Node::kill);
+        cluster.close();
         otlp.close();
-    }
-
-    private String url(int pid) {
-        return "http://127.0.0.1:" + ports.get(pid - 1);
-    }
-
-    private List<String> properties(int pid) {
-        return new ArrayList<>(List.of(
-                "server.address=127.0.0.1",
-                "server.port=" + ports.get(pid - 1),
-                "omnipaxos.pid=" + pid,
-                "omnipaxos.peers.1=" + url(1),
-                "omnipaxos.peers.2=" + url(2),
-                "omnipaxos.peers.3=" + url(3),
-                "omnipaxos.storage.directory=" + directory.resolve("node-" + pid),
-                "omnipaxos.election-tick-timeout=30",
-                "omnipaxos.dashboard.enabled=true",
-                "management.endpoints.web.exposure.include=*",
-                "management.endpoint.omnipaxos.access=unrestricted",
-                "management.endpoint.health.show-details=always",
-                "management.health.omnipaxos-sync.enabled=true",
-                "spring.jackson.property-naming-strategy=SNAKE_CASE",
-                "spring.jackson.default-property-inclusion=non_null"));
     }
 
     @Test
@@ -302,7 +299,7 @@ class ClusterIT {
         long lockToken =
                 eventually().until(() -> Long.parseLong(killed.post("/locks/of-killed", "")), value -> value > 0);
         nodes.remove(killed);
-        killed.kill();
+        killed.process().kill();
 
         eventually().untilAsserted(() -> {
             assertThat(Long.parseLong(leader().get("/job"))).isGreaterThan(token);
@@ -334,18 +331,6 @@ class ClusterIT {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
-                .failFast(this::assertAllAlive);
-    }
-
-    private void assertAllAlive() throws IOException {
-        for (Node node : nodes) {
-            if (!node.process().isAlive()) {
-                throw new AssertionError("Node " + node.pid() + " exited:\n" + Files.readString(log(node.pid())));
-            }
-        }
-    }
-
-    private Path log(int pid) {
-        return directory.resolve("node-" + pid + ".log");
+                .failFast(() -> nodes.forEach(node -> node.process().requireAlive()));
     }
 }

@@ -1,13 +1,9 @@
 package io.omnipaxos.sample.cluster;
 
-import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.sample.SampleApplication;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
@@ -33,52 +29,37 @@ public final class ArchivedLibraries {
 
     private ArchivedLibraries() {}
 
-    /** Returns the arguments of {@code java} that start an application with the class path of the tests. */
-    public static List<String> command(Class<?> application) {
+    /** Returns the command that starts an application with the class path of the tests. */
+    public static JavaCommand command(Class<?> application) {
         return command(CLASS_PATH, application.getName());
     }
 
-    /** Returns the arguments of {@code java} that start an application with the archived libraries and further entries. */
-    static List<String> command(List<String> entries, String application) {
-        return List.of(ARCHIVE, "-cp", classPath(entries), application);
+    /** Returns the command that starts an application with the archived libraries and further entries. */
+    static JavaCommand command(List<String> entries, String application) {
+        return JavaCommand.of(application, classPath(entries)).options(ARCHIVE);
     }
 
     /** The JVM uses an archive only if the class path begins with the archived jars. */
     private static String classPath(List<String> entries) {
-        return String.join(
-                File.pathSeparator,
-                Stream.concat(LIBRARIES.stream(), entries.stream()).distinct().toList());
+        return JavaCommand.classPath(
+                Stream.concat(LIBRARIES.stream(), entries.stream()).distinct());
     }
 
     private static String create() {
         Path classes = DIRECTORY.resolve("classes.txt");
         String archive = "-XX:SharedArchiveFile=" + DIRECTORY.resolve("classes.jsa");
-        try {
-            FileSystemUtils.deleteRecursively(DIRECTORY);
-            Files.createDirectories(DIRECTORY);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        run(
-                "-XX:DumpLoadedClassList=" + classes,
-                "-Dspring.context.exit=onRefresh",
-                "-cp",
-                classPath(CLASS_PATH),
-                SampleApplication.class.getName(),
-                "--server.port=0",
-                "--omnipaxos.pid=1",
-                "--omnipaxos.storage.directory=" + DIRECTORY.resolve("data"));
-        run("-Xshare:dump", "-XX:SharedClassListFile=" + classes, archive, "-cp", classPath(List.of()));
+        String main = SampleApplication.class.getName();
+        FileSystemUtils.deleteRecursively(DIRECTORY.toFile());
+        JavaCommand.of(main, classPath(CLASS_PATH))
+                .options("-XX:DumpLoadedClassList=" + classes, "-Dspring.context.exit=onRefresh")
+                .arguments(
+                        "--server.port=0",
+                        "--omnipaxos.pid=1",
+                        "--omnipaxos.storage.directory=" + DIRECTORY.resolve("data"))
+                .run(DIRECTORY.resolve("log"));
+        JavaCommand.of(main, classPath(List.of()))
+                .options("-Xshare:dump", "-XX:SharedClassListFile=" + classes, archive)
+                .run(DIRECTORY.resolve("log"));
         return archive;
-    }
-
-    private static void run(String... arguments) {
-        List<String> command = ChildProcess.java();
-        command.addAll(List.of(arguments));
-        try (ChildProcess process = ChildProcess.start(new ProcessBuilder(command), DIRECTORY.resolve("log"))) {
-            // Longer than the default, because other tests keep the machine busy.
-            process.awaitExit(Duration.ofMinutes(10));
-            process.awaitSuccess();
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.sample.cluster;
 
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.fixtures.Releases;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
@@ -14,8 +15,8 @@ public final class ReleasedSample {
 
     private ReleasedSample() {}
 
-    /** The arguments of {@code java} that start it. */
-    public static List<String> command() {
+    /** Returns the command that starts it. */
+    public static JavaCommand command() {
         Stream<Path> thirdParties = Repository.classPath()
                 .filter(entry -> entry.toString().endsWith(".jar"))
                 // The released sample would not start with JDBC auto-configuration and no database.
@@ -26,8 +27,8 @@ public final class ReleasedSample {
         return ArchivedLibraries.command(classPath, "io.omnipaxos.sample.SampleApplication");
     }
 
-    /** The arguments of {@code java} that start an application of the tests on that release. */
-    public static List<String> command(Class<?> application) {
+    /** Returns the command that starts an application of the tests on that release. */
+    public static JavaCommand command(Class<?> application) {
         Stream<Path> others = Repository.classPath()
                 .filter(entry -> entry.endsWith(Path.of("sample-app", "target", "test-classes"))
                         || entry.getFileName().toString().matches("(?!omnipaxos-|sample-app-).*\\.jar"));

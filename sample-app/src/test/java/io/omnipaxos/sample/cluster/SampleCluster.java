@@ -3,7 +3,9 @@ package io.omnipaxos.sample.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode.Listener;
 import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.sample.cluster.SampleNode.Leading;
 import io.omnipaxos.sample.cluster.SampleNode.Settled;
@@ -13,9 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -33,13 +33,10 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     private final int size;
-    private final List<SampleProcess> processes = new ArrayList<>();
+    private final ProcessCluster<SampleProcess> processes = new ProcessCluster<>();
     private final List<SampleNode> nodes = new ArrayList<>();
-    private final Map<Link, Relay> relays = new HashMap<>();
     private boolean usesRelays;
     private Path directory;
-
-    private record Link(long from, long to) {}
 
     /** Starts nothing: each test says which nodes run, and how. */
     public SampleCluster(int size) {
@@ -58,11 +55,8 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
     @Override
     public void afterEach(ExtensionContext context) {
         context.getExecutionException()
-                .ifPresent(failure -> processes.forEach(process -> printTail(process, System.err)));
-        processes.forEach(SampleProcess::close);
-        relays.values().forEach(Relay::close);
-        relays.clear();
-        processes.clear();
+                .ifPresent(failure -> processes.nodes().forEach(process -> printTail(process, System.err)));
+        processes.close();
         nodes.clear();
     }
 
@@ -78,10 +72,7 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
 
     /** Adds a process of any kind, which ends with the test. Not started yet. */
     public SampleProcess process(String name, String... arguments) {
-        SampleProcess process =
-                new SampleProcess(FreePorts.find(1).get(0), directory.resolve(name + ".log"), List.of(arguments));
-        processes.add(process);
-        return process;
+        return processes.add(new SampleProcess(name, directory, arguments));
     }
 
     /** Puts a relay on each link between the nodes that are created afterwards. */
@@ -91,9 +82,8 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
 
     /** Returns the relays of all links between the other nodes. */
     public List<Relay> linksWithout(SampleNode node) {
-        return relays.keySet().stream()
-                .filter(link -> link.from() != node.pid() && link.to() != node.pid())
-                .map(relays::get)
+        return processes.links().stream()
+                .filter(link -> !node.process().links().contains(link))
                 .toList();
     }
 
@@ -102,37 +92,23 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
         start(UnpackedSample.command(), arguments);
     }
 
-    /**
-     * Makes and starts all nodes with another application.
-     *
-     * @param application the arguments of {@code java} that select it
-     */
-    public void start(List<String> application, String... arguments) {
+    /** Makes and starts all nodes with another application. */
+    public void start(JavaCommand application, String... arguments) {
         create(application, arguments);
-        nodes.forEach(node -> node.process().start());
+        processes.start();
     }
 
-    /** Creates all nodes without starting them. */
-    public void create(List<String> application, String... arguments) {
-        List<Integer> ports = FreePorts.find(usesRelays ? size * size : size);
+    /** Creates all nodes without starting them. Must precede any other {@linkplain #process process}. */
+    public void create(JavaCommand application, String... arguments) {
         for (long pid = 1; pid <= size; pid++) {
-            List<String> all = new ArrayList<>(List.of(arguments));
-            all.add("--omnipaxos.pid=" + pid);
-            all.add("--omnipaxos.storage.directory=" + directory.resolve("node-" + pid));
-            for (int peer = 1; peer <= size; peer++) {
-                int target = ports.get(peer - 1);
-                if (usesRelays && peer != pid) {
-                    Relay relay = new Relay(ports.get(size + relays.size()), target);
-                    relays.put(new Link(pid, peer), relay);
-                    target = relay.port();
-                }
-                all.add("--omnipaxos.peers." + peer + "=http://127.0.0.1:" + target);
-            }
-            int port = ports.get(Math.toIntExact(pid - 1));
-            SampleProcess process = new SampleProcess(port, directory.resolve("node-" + pid + ".log"), all);
-            process.run(application);
-            processes.add(process);
+            SampleProcess process = process("node-" + pid, arguments);
+            process.use(application);
             nodes.add(new SampleNode(pid, process));
+        }
+        if (usesRelays) {
+            processes.connectThroughRelays(Listener.WEB_SERVER);
+        } else {
+            processes.connect(Listener.WEB_SERVER);
         }
     }
 

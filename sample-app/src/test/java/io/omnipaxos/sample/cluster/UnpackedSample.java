@@ -1,12 +1,7 @@
 package io.omnipaxos.sample.cluster;
 
-import io.omnipaxos.fixtures.ChildProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.omnipaxos.fixtures.JavaCommand;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -17,45 +12,29 @@ public final class UnpackedSample {
 
     private static final Path PACKAGED = Path.of(System.getProperty("sample.jar"));
     private static final Path DIRECTORY = Path.of("target", "unpacked").toAbsolutePath();
-    private static final List<String> COMMAND = make();
+    private static final JavaCommand COMMAND = make();
 
     private UnpackedSample() {}
 
-    /** The arguments of {@code java} that start it. */
-    public static List<String> command() {
+    public static JavaCommand command() {
         return COMMAND;
     }
 
-    private static List<String> make() {
-        String application = DIRECTORY.resolve(PACKAGED.getFileName()).toString();
+    private static JavaCommand make() {
+        JavaCommand unpacked = JavaCommand.ofJar(DIRECTORY.resolve(PACKAGED.getFileName()));
         Path archive = DIRECTORY.resolve("classes.jsa");
-        try {
-            FileSystemUtils.deleteRecursively(DIRECTORY);
-            run("-Djarmode=tools", "-jar", PACKAGED.toString(), "extract", "--destination", DIRECTORY.toString());
-            run(
-                    "-XX:ArchiveClassesAtExit=" + archive,
-                    "-Dspring.context.exit=onRefresh",
-                    "-jar",
-                    application,
-                    "--server.port=0",
-                    "--omnipaxos.pid=1",
-                    "--omnipaxos.storage.directory=" + DIRECTORY.resolve("data"));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        return List.of("-XX:SharedArchiveFile=" + archive, "-jar", application);
-    }
-
-    private static void run(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(ChildProcess.java());
-        command.addAll(List.of(arguments));
         Path log = DIRECTORY.resolveSibling("unpacked.log");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(command + " failed:\n" + Files.readString(log));
-        }
+        FileSystemUtils.deleteRecursively(DIRECTORY.toFile());
+        JavaCommand.ofJar(PACKAGED)
+                .options("-Djarmode=tools")
+                .arguments("extract", "--destination", DIRECTORY.toString())
+                .run(log);
+        unpacked.options("-XX:ArchiveClassesAtExit=" + archive, "-Dspring.context.exit=onRefresh")
+                .arguments(
+                        "--server.port=0",
+                        "--omnipaxos.pid=1",
+                        "--omnipaxos.storage.directory=" + DIRECTORY.resolve("data"))
+                .run(log);
+        return unpacked.options("-XX:SharedArchiveFile=" + archive);
     }
 }

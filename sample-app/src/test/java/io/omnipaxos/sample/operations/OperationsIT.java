@@ -2,6 +2,7 @@ package io.omnipaxos.sample.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.sample.cluster.ArchivedLibraries;
 import io.omnipaxos.sample.cluster.ReleasedSample;
@@ -34,8 +35,8 @@ class OperationsIT {
     @RegisterExtension
     final SampleCluster cluster = new SampleCluster(3);
 
-    private final List<String> present = ArchivedLibraries.command(BillingApplication.class);
-    private final List<String> released = ReleasedSample.command(BillingApplication.class);
+    private final JavaCommand present = ArchivedLibraries.command(BillingApplication.class);
+    private final JavaCommand released = ReleasedSample.command(BillingApplication.class);
 
     private List<SampleProcess> nodes;
 
@@ -73,7 +74,7 @@ class OperationsIT {
                 "create table fault (kind text, due bigint)",
                 "create table work (what text, port int)");
         for (SampleProcess node : nodes) {
-            node.run(released);
+            node.use(released);
             node.start();
         }
         nodes.forEach(this::awaitMember);
@@ -215,10 +216,9 @@ class OperationsIT {
         await("invoices").until(() -> POSTGRES.query("select due from invoice").size() >= before + more);
     }
 
-    private void restart(SampleProcess node, List<String> application) {
-        node.terminate();
-        node.awaitExit(SOON);
-        node.run(application);
+    private void restart(SampleProcess node, JavaCommand application) {
+        node.stop();
+        node.use(application);
         node.start();
         awaitMember(node);
     }

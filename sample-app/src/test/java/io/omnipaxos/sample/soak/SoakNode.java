@@ -1,20 +1,18 @@
 package io.omnipaxos.sample.soak;
 
+import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.sample.cluster.ArchivedLibraries;
 import io.omnipaxos.sample.cluster.SampleHttp;
 import io.omnipaxos.sample.cluster.SampleHttp.Answer;
 import io.omnipaxos.sample.cluster.SampleNode.Leading;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** One node of a soak test over all its starts. */
@@ -25,7 +23,7 @@ final class SoakNode implements AutoCloseable {
     private final Path directory;
     private final List<String> arguments;
     private final Outcomes outcomes;
-    private Process process;
+    private ChildProcess process;
 
     /**
      * @param directory of the test; the node keeps its data and its log below it
@@ -55,11 +53,6 @@ final class SoakNode implements AutoCloseable {
     /** @param writer under which name this start appends, 0 if it does not */
     void start(long writer) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Most live for some seconds, in which compiling their code well would take more than it gives.
-        command.addAll(
-                List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
-        command.addAll(ArchivedLibraries.command(TallyApplication.class));
         command.add("--server.port=" + port);
         command.add("--soak.writer=" + writer);
         command.add("--omnipaxos.pid=" + pid);
@@ -70,23 +63,19 @@ final class SoakNode implements AutoCloseable {
         command.add("--management.endpoints.web.exposure.include=*");
         command.add("--management.endpoint.omnipaxos.access=unrestricted");
         command.addAll(arguments);
-        try {
-            process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.appendTo(
-                            directory.resolve("node-" + pid + ".err").toFile()))
-                    .start();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        Process started = process;
+        process = ArchivedLibraries.command(TallyApplication.class)
+                .options("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")
+                .arguments(command)
+                .startPiped(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("node-" + pid + ".err").toFile()));
+        ChildProcess started = process;
         Thread reader = new Thread(() -> read(started, writer), "outcomes-of-" + pid);
         reader.setDaemon(true);
         reader.start();
     }
 
-    private void read(Process started, long writer) {
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(started.getInputStream(), StandardCharsets.UTF_8))) {
+    private void read(ChildProcess started, long writer) {
+        try (BufferedReader lines = started.output()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 outcomes.said(writer, line);
             }
@@ -101,14 +90,13 @@ final class SoakNode implements AutoCloseable {
 
     /** SIGKILL. */
     void kill() {
-        process.destroyForcibly();
-        awaitExit();
+        process.kill();
     }
 
     /** SIGTERM. */
     void terminate() {
-        process.destroy();
-        awaitExit();
+        process.terminate();
+        process.awaitExit();
     }
 
     /** Empty if it does not lead, or does not answer. */
@@ -147,17 +135,6 @@ final class SoakNode implements AutoCloseable {
 
     private SampleHttp http() {
         return new SampleHttp(url());
-    }
-
-    private void awaitExit() {
-        try {
-            if (!process.waitFor(60, TimeUnit.SECONDS)) {
-                throw new AssertionError("process " + process.pid() + " did not end");
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(interrupted);
-        }
     }
 
     @Override

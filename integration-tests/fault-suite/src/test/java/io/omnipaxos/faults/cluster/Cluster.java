@@ -16,7 +16,8 @@ import io.omnipaxos.faults.workload.KeyedWork;
 import io.omnipaxos.faults.workload.PartialJobs;
 import io.omnipaxos.faults.workload.Transactions;
 import io.omnipaxos.faults.workload.Workload.Group;
-import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode.Listener;
 import io.omnipaxos.fixtures.Relay;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,10 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The nodes, their database, and a relay on each link that a fault can cut. */
 public final class Cluster implements AutoCloseable {
@@ -44,7 +43,7 @@ public final class Cluster implements AutoCloseable {
     private final Target target;
     private final Path directory;
     private final Database database;
-    private final List<Node> nodes;
+    private final ProcessCluster<Node> processes = new ProcessCluster<>();
     private final Set<Group> groups = EnumSet.of(Group.BASIC);
     private Job.Selection work = Job.Selection.NONE;
     private boolean applicationPort;
@@ -59,16 +58,16 @@ public final class Cluster implements AutoCloseable {
             case MARIADB -> new MariaDbDatabase();
             case EXTERNAL -> new ExternalDatabase(url);
         };
-        this.nodes = IntStream.rangeClosed(1, size)
-                .mapToObj(pid -> new Node("node" + pid, directory.resolve("node" + pid), release))
-                .toList();
+        for (int pid = 1; pid <= size; pid++) {
+            processes.add(new Node("node" + pid, directory, release));
+        }
     }
 
     /** Adds the jobs that differ between nodes. The first node is the web node, and the others are workers. */
     public void addJobs() {
         groups.add(Group.JOBS);
-        nodes.get(0).set(PartialJobs.ROLE, "web");
-        for (Node worker : nodesExcept(nodes.get(0))) {
+        processes.node(1).set(PartialJobs.ROLE, "web");
+        for (Node worker : nodesExcept(processes.node(1))) {
             worker.set(PartialJobs.ROLE, "worker");
             worker.set(PartialJobs.WORKER_CRON, CronJobs.EVERY_SECOND);
         }
@@ -97,7 +96,7 @@ public final class Cluster implements AutoCloseable {
                 KeyedWork.ORIGIN,
                 recorder.record(Kind.KEYS_ORIGIN, "keys", System.currentTimeMillis())
                         .value());
-        nodes.forEach(node -> node.set(KeyedWork.LAG, nodes.indexOf(node) * 1_000));
+        nodes().forEach(node -> node.set(KeyedWork.LAG, nodes().indexOf(node) * 1_000));
         set("omnipaxos.scheduling.key-removal-delay", KeyCatalog.REMOVAL_DELAY);
     }
 
@@ -110,14 +109,14 @@ public final class Cluster implements AutoCloseable {
         recorder.record(Kind.WORK_SELECTED, selection.name(), 0);
         set(Job.Selection.PROPERTY, selection);
         if (selection == Job.Selection.ADOPTION) {
-            nodes.forEach(node -> node.useApplication(ShedLockApplication.class));
+            nodes().forEach(node -> node.useApplication(ShedLockApplication.class));
             set("omnipaxos.scheduling.adopt-shedlock", true);
         } else if (selection == Job.Selection.RELAY) {
-            nodes.forEach(node -> node.useApplication(RelayApplication.class));
+            nodes().forEach(node -> node.useApplication(RelayApplication.class));
         } else if (selection == Job.Selection.RETRIES) {
-            nodes.forEach(node -> node.useApplication(BillingApplication.class));
+            nodes().forEach(node -> node.useApplication(BillingApplication.class));
         } else if (selection == Job.Selection.DEFAULTS) {
-            nodes.forEach(node -> node.useApplication(ShopApplication.class));
+            nodes().forEach(node -> node.useApplication(ShopApplication.class));
             set("omnipaxos.names.preferred", Bystanders.REGION);
             set("omnipaxos.handover.failback-delay", FAILBACK_DELAY);
             preferredLeader().set("omnipaxos.leader-priority", 1);
@@ -131,7 +130,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns the node of the shop that failback selects. */
     public Node preferredLeader() {
-        return nodes.get(0);
+        return processes.node(1);
     }
 
     /** Returns a version of the application that no node has had. */
@@ -178,11 +177,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     public void useJava(Path javaHome) {
-        nodes.forEach(node -> node.useJava(javaHome));
+        nodes().forEach(node -> node.useJava(javaHome));
     }
 
     private void set(String property, Object value) {
-        nodes.forEach(node -> node.set(property, value));
+        processes.set(property, value);
     }
 
     public Set<Group> groups() {
@@ -213,14 +212,15 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts the database and the relays, and configures the nodes. */
     public void open(Path history) {
-        database.open(nodes.get(0).release(), nodes.stream().map(Node::name).toList());
+        database.open(
+                processes.node(1).release(), nodes().stream().map(Node::name).toList());
         if (work != Job.Selection.NONE) {
             Ledger.createTables(database.jdbc());
         }
         if (target == Target.POSTGRESQL) {
             postgres().createStandby();
         }
-        for (Node node : nodes) {
+        for (Node node : nodes()) {
             node.set(Group.PROPERTY, groups.stream().map(Group::name).collect(Collectors.joining(",")));
             node.set("node.history", history);
             node.set("node.aims", directory);
@@ -249,40 +249,23 @@ public final class Cluster implements AutoCloseable {
         if (target == Target.EMBEDDED) {
             configureEmbeddedMode();
         } else {
-            nodes.forEach(this::configureDatabaseMode);
+            nodes().forEach(this::configureDatabaseMode);
         }
     }
 
     private void configureEmbeddedMode() {
-        List<Integer> ports = FreePorts.find(nodes.size());
-        String listener = hasWebServer() ? "server" : "omnipaxos.transport";
-        for (int i = 0; i < nodes.size(); i++) {
-            Node node = nodes.get(i);
-            node.set("spring.datasource.url", database.url(database.address().getPort(), user(node)));
-            node.set("omnipaxos.pid", i + 1);
-            node.set(listener + ".address", "127.0.0.1");
-            node.set(listener + ".port", ports.get(i));
-            node.set("omnipaxos.storage.directory", node.storage());
+        processes.connectThroughRelays(hasWebServer() ? Listener.WEB_SERVER : Listener.PEER_SERVER);
+        for (Node node : nodes()) {
+            node.useDatabase(database.url(database.address().getPort(), user(node)));
             setTimeout(node, "omnipaxos.election-tick-timeout", 20);
             setTimeout(node, "omnipaxos.session.duration", LEASE);
-            for (int peer = 0; peer < nodes.size(); peer++) {
-                int port = peer == i ? ports.get(i) : link(node, nodes.get(peer), ports.get(peer));
-                node.set("omnipaxos.peers." + (peer + 1), "http://127.0.0.1:" + port);
-            }
         }
-    }
-
-    private static int link(Node from, Node to, int port) {
-        Relay relay = new Relay(port);
-        from.links().add(relay);
-        to.links().add(relay);
-        return relay.port();
     }
 
     private void configureDatabaseMode(Node node) {
         Relay relay = new Relay(0, database.address());
         node.links().add(relay);
-        node.set("spring.datasource.url", database.url(relay.port(), user(node)));
+        node.useDatabase(database.url(relay.port(), user(node)));
         node.set("omnipaxos.mode", "database");
         node.set("omnipaxos.database.table-prefix", database.tables().prefix());
         setTimeout(node, "omnipaxos.lease.duration", LEASE);
@@ -300,10 +283,10 @@ public final class Cluster implements AutoCloseable {
 
     /** The nodes of the relays and of the shop share a database user, because a successor can end only the sessions of its own user. */
     private String user(Node node) {
-        return (hasDefaultTimeouts() ? nodes.get(0) : node).name();
+        return (hasDefaultTimeouts() ? processes.node(1) : node).name();
     }
 
-    public void start(Node node) throws IOException {
+    public void start(Node node) {
         node.start();
         if (target == Target.EMBEDDED) {
             // As the manual requires after the first start.
@@ -328,15 +311,15 @@ public final class Cluster implements AutoCloseable {
     }
 
     public List<Node> nodes() {
-        return nodes;
+        return processes.nodes();
     }
 
     public List<Node> nodesExcept(Node excluded) {
-        return nodes.stream().filter(node -> node != excluded).toList();
+        return nodes().stream().filter(node -> node != excluded).toList();
     }
 
     public List<Relay> links() {
-        return nodes.stream().flatMap(node -> node.links().stream()).distinct().toList();
+        return processes.links();
     }
 
     public ManagedDatabase database() {
@@ -351,8 +334,7 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (database) {
-            nodes.stream().map(Node::process).filter(Objects::nonNull).forEach(process -> process.close());
-            links().forEach(Relay::close);
+            processes.close();
             if (database instanceof ManagedDatabase managed && managed.server().directory() != null) {
                 Files.copy(managed.server().log(), directory.resolve("database.log"));
             }

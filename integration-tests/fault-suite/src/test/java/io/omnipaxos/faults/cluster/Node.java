@@ -4,67 +4,37 @@ import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.faults.workload.MovedJobs;
 import io.omnipaxos.faults.workload.OnceWork;
-import io.omnipaxos.fixtures.ChildProcess;
-import io.omnipaxos.fixtures.Relay;
-import java.io.File;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.ProcessNode;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Properties;
-import java.util.stream.Collectors;
-import org.springframework.util.FileSystemUtils;
+import java.util.Map;
 
-/** One node, over all starts of its process. */
-public final class Node {
+/** A node of the suite, with the release and the version of the application that it runs. */
+public final class Node extends ProcessNode {
 
-    private final String name;
+    /** The working directory, which has the files of the active conditions. */
     private final Path directory;
-    private final Properties properties = new Properties();
-    private final List<Relay> links = new ArrayList<>();
+
     private Release release;
-    private ChildProcess process;
     private int starts;
     private int version;
     private int previousVersion;
     private int layout;
-    private Path javaHome;
+    private Path javaHome = Path.of(System.getProperty("java.home"));
     private Class<?> application = NodeApplication.class;
+    private String databaseUrl;
 
-    Node(String name, Path directory, Release release) {
-        this.name = name;
-        this.directory = directory;
+    Node(String name, Path parent, Release release) {
+        super(name, parent, JavaCommand.of(NodeApplication.class));
+        this.directory = parent.resolve(name);
         this.release = release;
-    }
-
-    public String name() {
-        return name;
     }
 
     /** Returns the source of the events that the current process records. */
     public String source() {
-        return name + "." + starts;
-    }
-
-    /** Returns the relays to and from its peers, or the one to its database. */
-    public List<Relay> links() {
-        return links;
-    }
-
-    public ChildProcess process() {
-        return process;
-    }
-
-    /** Returns the address of its web server, which no relay affects. Only the shop has one. */
-    public URI url() {
-        return URI.create("http://127.0.0.1:" + properties.getProperty("server.port"));
-    }
-
-    public Path log() {
-        return directory.resolve("log");
+        return name() + "." + starts;
     }
 
     public Release release() {
@@ -100,32 +70,26 @@ public final class Node {
         this.application = application;
     }
 
-    public void set(String property, Object value) {
-        properties.setProperty(property, value.toString());
+    void useDatabase(String url) {
+        this.databaseUrl = url;
     }
 
-    void start() throws IOException {
+    @Override
+    public void start(String... once) {
         starts++;
         set("node.source", source());
         set(MovedJobs.VERSION, layout);
         set(OnceWork.VERSION, version);
-        Files.createDirectories(directory);
-        try (OutputStream file = Files.newOutputStream(directory.resolve("application.properties"))) {
-            properties.store(file, null);
-        }
-        List<String> command = ChildProcess.java();
-        if (javaHome != null) {
-            command.set(0, javaHome.resolve("bin/java").toString());
-        }
-        command.addAll(List.of(
-                "-XX:+ExitOnOutOfMemoryError",
+        directory.toFile().mkdirs();
+        use(JavaCommand.of(application.getName(), JavaCommand.classPath(release.classPath().stream()))
+                .javaHome(javaHome)
+                .options("-XX:+ExitOnOutOfMemoryError")
                 // Saves a sixth of each start. The other tests verify the same classes.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-cp",
-                release.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
-                application.getName()));
-        process = ChildProcess.start(new ProcessBuilder(command).directory(directory.toFile()), log());
+                .options("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote")
+                // The URL can contain a password, and other users can read a command line.
+                .variables(Map.of("SPRING_DATASOURCE_URL", databaseUrl))
+                .directory(directory));
+        super.start(once);
     }
 
     public void activate(Condition condition) throws IOException {
@@ -134,13 +98,5 @@ public final class Node {
 
     public void deactivate(Condition condition) throws IOException {
         Files.delete(condition.file(directory));
-    }
-
-    Path storage() {
-        return directory.resolve("storage");
-    }
-
-    public void deleteStorage() throws IOException {
-        FileSystemUtils.deleteRecursively(storage());
     }
 }

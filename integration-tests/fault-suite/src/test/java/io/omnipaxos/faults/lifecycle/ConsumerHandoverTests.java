@@ -90,7 +90,7 @@ class ConsumerHandoverTests {
         if (shutdown) {
             int leader = nodes.leader();
             long since = Nodes.now();
-            nodes.stop(leader);
+            nodes.node(leader).stop();
             nodes.awaitEvent(0, "elected", since);
         } else {
             nodes.transfer(0);

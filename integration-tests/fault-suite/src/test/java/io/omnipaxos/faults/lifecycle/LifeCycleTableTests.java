@@ -94,9 +94,9 @@ class LifeCycleTableTests {
             record("election", nodes, leader, since);
 
             since = beginFreshWork(nodes, leader);
-            nodes.process(leader).pause();
+            nodes.node(leader).pause();
             int next = awaitWork(nodes, 0, since);
-            nodes.process(leader).resume();
+            nodes.node(leader).resume();
             for (String end : List.of(
                     "job finished",
                     "call finished",
@@ -110,14 +110,14 @@ class LifeCycleTableTests {
 
             leader = next;
             since = beginFreshWork(nodes, leader);
-            nodes.stop(leader);
+            nodes.node(leader).stop();
             next = awaitWork(nodes, 0, since);
             record("deployment", nodes, leader, since);
             nodes.start(leader);
 
             leader = next;
             since = beginFreshWork(nodes, leader);
-            nodes.process(leader).kill();
+            nodes.node(leader).kill();
             awaitWork(nodes, 0, since);
             record("crash", nodes, leader, since);
         }

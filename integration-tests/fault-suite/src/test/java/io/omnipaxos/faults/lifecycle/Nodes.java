@@ -5,25 +5,20 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnipaxos.faults.check.Progress;
 import io.omnipaxos.faults.cluster.Release;
-import io.omnipaxos.fixtures.ChildProcess;
-import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode;
+import io.omnipaxos.fixtures.ProcessNode.Listener;
 import io.omnipaxos.fixtures.Releases;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.springframework.web.client.RestClient;
@@ -39,11 +34,9 @@ final class Nodes implements AutoCloseable {
 
     final PostgresServer database = new PostgresServer();
 
-    private final List<Integer> ports = FreePorts.find(ALL.size());
-    private final Map<Integer, ChildProcess> processes = new TreeMap<>();
+    private final ProcessCluster<ProcessNode> processes;
     private final RestClient http = RestClient.create();
     private final Path directory;
-    private final List<String> properties = new ArrayList<>();
 
     /** Rises with each start, because repeated failbacks to one priority double their delay. */
     private int priority;
@@ -56,18 +49,21 @@ final class Nodes implements AutoCloseable {
         directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "life-cycle")), mode)
                 .toAbsolutePath();
         database.create();
-        properties.addAll(List.of(
-                "server.address=127.0.0.1",
+        String classPath = JavaCommand.classPath(RELEASE.classPath().stream());
+        processes = ProcessCluster.of(
+                ALL.size(), directory, JavaCommand.withoutTestKit(LifeCycleNode.class.getName(), classPath));
+        processes.set(List.of(
                 "spring.datasource.url=" + database.url(database.administrator()),
                 "omnipaxos.fencing.initialize-schema=always",
                 "omnipaxos.mode=" + mode,
                 "spring.profiles.include=" + (name.isEmpty() ? "unnamed" : "named")));
         if (mode.equals("embedded")) {
-            ALL.forEach(peer -> properties.add("omnipaxos.peers." + peer + "=" + url(peer)));
+            processes.connect(Listener.WEB_SERVER);
         } else {
-            properties.add("omnipaxos.database.initialize-schema=always");
+            processes.nodes().forEach(node -> node.listen(Listener.WEB_SERVER));
+            processes.set("omnipaxos.database.initialize-schema", "always");
         }
-        properties.addAll(List.of(more));
+        processes.set(List.of(more));
     }
 
     void startAll() {
@@ -82,36 +78,16 @@ final class Nodes implements AutoCloseable {
     }
 
     private void launch(int node, String... more) {
-        List<String> command = ChildProcess.java();
-        // The test kit would replace the defaults of an application.
-        command.addAll(List.of(
-                "-cp",
-                RELEASE.classPath().stream()
-                        .map(Path::toString)
-                        .filter(entry -> !entry.contains("omnipaxos-spring-boot-starter-test"))
-                        .collect(Collectors.joining(File.pathSeparator)),
-                LifeCycleNode.class.getName(),
-                "--server.port=" + ports.get(node - 1),
-                "--omnipaxos.leader-priority=" + (node == 1 ? ++priority : 0)));
-        if (properties.contains("omnipaxos.mode=embedded")) {
-            command.add("--omnipaxos.pid=" + node);
-            command.add("--omnipaxos.storage.directory=" + directory.resolve("node-" + node));
-        }
-        Stream.concat(properties.stream(), Stream.of(more)).forEach(property -> command.add("--" + property));
-        processes.put(node, ChildProcess.start(new ProcessBuilder(command), log(node)));
+        node(node).set("omnipaxos.leader-priority", node == 1 ? ++priority : 0);
+        node(node).start(Stream.of(more).map(property -> "--" + property).toArray(String[]::new));
     }
 
-    ChildProcess process(int node) {
-        return processes.get(node);
-    }
-
-    void stop(int node) {
-        process(node).terminate();
-        process(node).awaitExit();
+    ProcessNode node(int node) {
+        return processes.node(node);
     }
 
     String post(int node, String path) {
-        return http.post().uri(url(node) + path).retrieve().body(String.class);
+        return http.post().uri(node(node).url() + path).retrieve().body(String.class);
     }
 
     /** Returns the node that was elected last. */
@@ -135,10 +111,9 @@ final class Nodes implements AutoCloseable {
 
     /** Returns the latest such event of a node, or of any node if that is 0. */
     Event awaitEvent(int node, String text, long since) {
-        return patiently(text + " on node " + node)
-                .failFast(
-                        "node " + node + " has exited; see " + directory,
-                        () -> node != 0 && !process(node).isAlive())
+        return (node == 0
+                        ? patiently(text)
+                        : node(node).await(text, Progress.BOUND).pollInSameThread())
                 .until(
                         () -> events(since).stream()
                                 .filter(event -> (node == 0 || event.node() == node)
@@ -149,8 +124,9 @@ final class Nodes implements AutoCloseable {
     }
 
     List<Event> events(long since) {
-        return processes.keySet().stream()
-                .flatMap(node -> output(node)
+        return ALL.stream()
+                .flatMap(node -> node(node)
+                        .output()
                         .lines()
                         .filter(line -> line.matches(LifeCycleNode.PREFIX + "\\d+ .+"))
                         .map(line -> line.split(" ", 3))
@@ -158,14 +134,6 @@ final class Nodes implements AutoCloseable {
                 .filter(event -> event.micros() >= since)
                 .sorted(Comparator.comparingLong(Event::micros))
                 .toList();
-    }
-
-    String output(int node) {
-        try {
-            return new String(Files.readAllBytes(log(node)), StandardCharsets.UTF_8);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 
     ConditionFactory patiently(String condition) {
@@ -176,17 +144,9 @@ final class Nodes implements AutoCloseable {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
-    private Path log(int node) {
-        return directory.resolve("node-" + node + ".log");
-    }
-
-    private String url(int node) {
-        return "http://127.0.0.1:" + ports.get(node - 1);
-    }
-
     @Override
     public void close() {
-        processes.values().forEach(ChildProcess::close);
+        processes.close();
         database.close();
     }
 }

@@ -93,13 +93,13 @@ class RelayHandoverTests {
     private static void handOver(Nodes nodes, int number) {
         long since = Nodes.now();
         switch (number % 10) {
-            case 0, 5 -> nodes.stop(1);
+            case 0, 5 -> nodes.node(1).stop();
             case 1, 6 -> nodes.start(1);
             case 2, 7 -> nodes.transfer(2);
             case 3, 8 -> nodes.transfer(3);
             case 4 -> nodes.transfer(1);
             default -> {
-                nodes.stop(3);
+                nodes.node(3).stop();
                 nodes.start(3);
             }
         }

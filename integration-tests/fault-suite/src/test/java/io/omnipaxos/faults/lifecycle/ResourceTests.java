@@ -30,7 +30,7 @@ class ResourceTests {
             long since = Nodes.now();
             int first = nodes.transfer(0);
 
-            int second = endTerm(nodes, first, since, () -> nodes.stop(first));
+            int second = endTerm(nodes, first, since, () -> nodes.node(first).stop());
             nodes.start(first);
             nodes.post(second, "/arm");
             since = nodes.awaitEvent(second, "lifecycle began", since).micros();
@@ -38,7 +38,7 @@ class ResourceTests {
                 CompletableFuture<?> unused = CompletableFuture.runAsync(() -> nodes.post(second, "/transfer/0"));
             });
 
-            assertThat(nodes.process(second).awaitExit()).isOne();
+            assertThat(nodes.node(second).process().awaitExit()).isOne();
         }
     }
 

@@ -32,14 +32,14 @@ class SuccessorTests {
             nodes.patiently("no failback").during(NO_FAILBACK).until(() -> nodes.leader() != 1);
 
             long since = Nodes.now();
-            nodes.stop(leader);
+            nodes.node(leader).stop();
             int successor = nodes.awaitEvent(0, "elected", since).node();
             assertThat(successor).as("the successor in a handover").isEqualTo(5 - leader);
 
             nodes.start(leader);
             nodes.transfer(leader);
             since = Nodes.now();
-            nodes.process(leader).kill();
+            nodes.node(leader).kill();
             nodes.awaitEvent(0, "elected", since);
             assertThat(nodes.events(0))
                     .noneMatch(event -> event.node() == 1 && event.text().equals("elected"));
@@ -69,17 +69,17 @@ class SuccessorTests {
             nodes.start(2);
             nodes.start(3);
             nodes.awaitEvent(1, "elected", 0);
-            nodes.patiently("a third member").until(() -> nodes.output(3).contains("leads with token"));
+            nodes.patiently("a third member").until(() -> nodes.node(3).output().contains("leads with token"));
 
             long since = Nodes.now();
-            nodes.process(1).pause();
+            nodes.node(1).pause();
             int leader = nodes.awaitEvent(0, "elected", since).node();
-            nodes.process(1).resume();
-            nodes.patiently("the report").until(() -> nodes.output(1).contains("ignores its interrupt"));
+            nodes.node(1).resume();
+            nodes.patiently("the report").until(() -> nodes.node(1).output().contains("ignores its interrupt"));
             nodes.patiently("no failback").during(NO_FAILBACK).until(() -> nodes.leader() == leader);
 
             assertThat(nodes.transfer(0)).isEqualTo(5 - leader);
-            nodes.stop(leader);
+            nodes.node(leader).stop();
             // The leader may not have noticed the shutdown yet.
             nodes.patiently("the last choice").until(() -> nodes.transfer(0) == 1);
         }

@@ -32,7 +32,7 @@ public final class Customers implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
     private final AtomicInteger sales = new AtomicInteger();
-    private final List<URI> nodes;
+    private final List<String> nodes;
 
     private record Request(Instant sent, CompletableFuture<Integer> response) {
 
@@ -41,7 +41,7 @@ public final class Customers implements AutoCloseable {
         }
     }
 
-    public Customers(List<URI> nodes) {
+    public Customers(List<String> nodes) {
         this.nodes = nodes;
         var unused = thread.scheduleAtFixedRate(
                 () -> nodes.forEach(node -> buy(node, sales.getAndIncrement() % PRODUCTS)),
@@ -57,7 +57,7 @@ public final class Customers implements AutoCloseable {
         }
     }
 
-    private void buy(URI node, int product) {
+    private void buy(String node, int product) {
         requests.add(new Request(
                 Instant.now(),
                 post(node, "/sales/" + product)
@@ -65,8 +65,8 @@ public final class Customers implements AutoCloseable {
                         .exceptionally(failure -> NO_RESPONSE)));
     }
 
-    public CompletableFuture<HttpResponse<String>> post(URI node, String path) {
-        HttpRequest request = HttpRequest.newBuilder(node.resolve(path))
+    public CompletableFuture<HttpResponse<String>> post(String node, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node + path))
                 .timeout(Progress.BOUND)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.fixtures.AotApplication;
 import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.FreePorts;
-import java.io.IOException;
+import io.omnipaxos.fixtures.JavaCommand;
+import io.omnipaxos.fixtures.ProcessCluster;
+import io.omnipaxos.fixtures.ProcessNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,10 +16,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,15 +45,14 @@ class AotImageTests {
     @TempDir
     private Path directory;
 
-    private final List<ChildProcess> pods = new ArrayList<>();
-    private final List<String> names = new ArrayList<>();
+    private final ProcessCluster<ProcessNode> pods = new ProcessCluster<>();
     private final List<Integer> ports = FreePorts.find(3);
 
     private AotApplication image;
 
     @AfterEach
     void stop() {
-        pods.forEach(ChildProcess::close);
+        pods.close();
     }
 
     @Test
@@ -146,13 +147,11 @@ class AotImageTests {
                 .as("peer requests on the application's port")
                 .isEqualTo(404);
 
-        pods.forEach(ChildProcess::terminate);
-        pods.forEach(ChildProcess::awaitExit);
+        ProcessCluster.stop(pods.nodes());
         assertThat(logs())
                 .containsSubsequence("<client started>", "<sent>", "<task ended>", "<client stopped>")
                 .contains("<revoked>", "<prices stopped>");
-        pods.clear();
-        names.clear();
+        pods.close();
     }
 
     private void start(String name, int ordinal, Map<String, String> ofManifest, String option) {
@@ -168,27 +167,23 @@ class AotImageTests {
                 "200ms",
                 "OMNIPAXOS_STORAGE_DIRECTORY",
                 name));
-        names.add(name);
-        pods.add(image.start(name, variables, "-Djdk.net.hosts.file=hosts", "-Xshare:on", option));
+        JavaCommand command = image.command(variables, "-Djdk.net.hosts.file=hosts", "-Xshare:on", option);
+        pods.add(new ProcessNode(name, directory, command)).start();
     }
 
     private void awaitWork() {
         await().atMost(Duration.ofMinutes(2))
-                .failFast(() -> assertThat(pods).as("%s", logs()).allMatch(ChildProcess::isAlive))
+                .failFast(() -> pods.nodes().forEach(ProcessNode::requireAlive))
                 .untilAsserted(() -> {
-                    assertThat(image.log(names.get(0))).contains("Started AnnotatedApplication");
+                    assertThat(pods.node(1).output()).contains("Started AnnotatedApplication");
                     assertThat(logs())
                             .contains("<elected>", "<changed>", "<job>", "<scope>", "<once>", "<exclusive>", "<sent>")
                             .contains("<prices started>", "<rates started>", "<news started>");
                 });
     }
 
-    private String logs() throws IOException {
-        StringBuilder logs = new StringBuilder();
-        for (String name : names) {
-            logs.append(image.log(name));
-        }
-        return logs.toString();
+    private String logs() {
+        return pods.nodes().stream().map(ProcessNode::output).collect(Collectors.joining());
     }
 
     private int status(String path) throws Exception {

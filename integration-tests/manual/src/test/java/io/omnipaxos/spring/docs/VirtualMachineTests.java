@@ -3,11 +3,11 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.spring.autoconfigure.NodeOnHost;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -182,23 +181,15 @@ class VirtualMachineTests {
         assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 
-    private static int update(Path directory, String seconds) throws Exception {
+    private static int update(Path directory, String seconds) {
         ProcessBuilder builder = new ProcessBuilder(
                 "sh", DOCS.resolve("rolling-update.sh").toAbsolutePath().toString(), "app.jar", "one", "two");
         builder.directory(directory.toFile());
         builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
         builder.environment().put("SECONDS_TO_WAIT", seconds);
         builder.environment().put("SECONDS_BETWEEN", "0");
-        builder.redirectErrorStream(true)
-                .redirectOutput(directory.resolve("out").toFile());
-        Process process = builder.start();
-        try {
-            assertThat(process.waitFor(120, TimeUnit.SECONDS))
-                    .as(Files.readString(directory.resolve("out"), StandardCharsets.UTF_8))
-                    .isTrue();
-            return process.exitValue();
-        } finally {
-            process.destroyForcibly();
+        try (ChildProcess script = ChildProcess.start(builder, directory.resolve("out"))) {
+            return script.awaitExit();
         }
     }
 

@@ -3,11 +3,11 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.JavaCommand;
 import io.omnipaxos.spring.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
@@ -26,15 +26,13 @@ class JobTranscriptTests {
 
     @Test
     void anotherJvmGivesTheSameTranscripts() {
-        List<String> command = new ArrayList<>(ChildProcess.java());
-        command.addAll(List.of(
-                "-Duser.timezone=Asia/Kathmandu",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Recorder.class.getName(),
-                directory.toString()));
-        Share.seeds(SEEDS_IN_OTHER_JVM).forEach(seed -> command.add(String.valueOf(seed)));
-        try (ChildProcess recorder = ChildProcess.start(new ProcessBuilder(command), directory.resolve("log"))) {
+        JavaCommand command = JavaCommand.of(Recorder.class)
+                .options("-Duser.timezone=Asia/Kathmandu")
+                .arguments(directory.toString())
+                .arguments(Share.seeds(SEEDS_IN_OTHER_JVM)
+                        .mapToObj(String::valueOf)
+                        .toList());
+        try (ChildProcess recorder = command.start(directory.resolve("log"))) {
             recorder.awaitSuccess();
         }
 
