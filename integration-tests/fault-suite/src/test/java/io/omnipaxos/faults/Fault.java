@@ -4,6 +4,7 @@ import static io.omnipaxos.faults.cluster.Target.EMBEDDED;
 import static io.omnipaxos.faults.cluster.Target.EXTERNAL;
 import static io.omnipaxos.faults.cluster.Target.MARIADB;
 import static io.omnipaxos.faults.cluster.Target.POSTGRESQL;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.cluster.Cluster;
@@ -14,6 +15,7 @@ import io.omnipaxos.faults.cluster.Tables;
 import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.node.Condition;
+import io.omnipaxos.faults.node.StatusSampler;
 import io.omnipaxos.fixtures.DatabaseServer;
 import io.omnipaxos.fixtures.PgBouncer;
 import io.omnipaxos.fixtures.Relay;
@@ -231,6 +233,38 @@ enum Fault {
         }
     },
 
+    /** For 30 seconds, cuts and mends single links in all ways, and kills and starts nodes meanwhile. */
+    MOVING_PARTITION(EMBEDDED) {
+        @Override
+        void inject(Run run) {
+            new MovingPartition(run).inject();
+        }
+    },
+
+    /** Two nodes join, and the two oldest ones leave. */
+    MEMBER_REPLACEMENT(EMBEDDED) {
+        @Override
+        void inject(Run run) throws IOException {
+            MemberReplacement.inject(run);
+        }
+    },
+
+    /** With a write quorum of two, kills three of five nodes, which the leader must survive, and then the leader. */
+    MAJORITY_LOSS(EMBEDDED) {
+        @Override
+        void inject(Run run) throws IOException {
+            Node leader = run.leader();
+            List<Node> followers = run.cluster().nodesExcept(leader);
+            Node last = followers.getLast();
+            followers.subList(0, 3).forEach(Node::kill);
+            run.awaitProgress(List.of(leader, last));
+            assertThat(run.leader().name()).as("the leader of the two nodes").isEqualTo(leader.name());
+            leader.kill();
+            run.awaitState(last, StatusSampler.LEADERLESS, System.nanoTime());
+            run.start(run.cluster().nodesExcept(last));
+        }
+    },
+
     /** Delays each write of one node, or repeatedly suspends the database server. */
     SLOW_DISK(EMBEDDED, POSTGRESQL, MARIADB) {
         @Override
@@ -432,6 +466,10 @@ enum Fault {
             case COMPARISON -> strikesWork() && this != SLOW_STATEMENT;
             case ADOPTION, RELAY, RETRIES, DEFAULTS -> false;
         };
+    }
+
+    boolean needsAppends() {
+        return this == MOVING_PARTITION || this == MEMBER_REPLACEMENT || this == MAJORITY_LOSS;
     }
 
     /** Returns whether it uses features that the recorded releases lack. */

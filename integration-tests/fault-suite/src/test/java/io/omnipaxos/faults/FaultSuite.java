@@ -81,7 +81,7 @@ public final class FaultSuite {
     }
 
     static void configure(Settings settings, Cluster cluster, Recorder recorder) {
-        if (settings.keys() || (settings.release() == null && !settings.hasWork())) {
+        if (settings.keys() || (settings.release() == null && !settings.hasWork() && !settings.hasAppends())) {
             cluster.addJobs();
         }
         if (settings.hasWork()) {
@@ -89,6 +89,12 @@ public final class FaultSuite {
         }
         if (settings.keys()) {
             cluster.addKeys(recorder);
+        }
+        if (settings.hasAppends()) {
+            cluster.addAppends(settings.appends(), settings.snapshots());
+        }
+        if (settings.faults().contains(Fault.MAJORITY_LOSS)) {
+            cluster.useFlexibleQuorums();
         }
         if (settings.hasAimedFaults()) {
             cluster.addTransactions(settings.fenced());
@@ -146,6 +152,15 @@ public final class FaultSuite {
         }
         run.awaitAccounts();
         run.awaitSettledJob();
+        if (settings.hasAppends()) {
+            long lastIndex = run.awaitCommandReport();
+            if (!settings.snapshots()) {
+                run.stop(run.cluster().nodes());
+                try (StoredLogs logs = new StoredLogs(run.cluster(), lastIndex)) {
+                    logs.check(run.history().read());
+                }
+            }
+        }
     }
 
     private static boolean isViolated(History history) {

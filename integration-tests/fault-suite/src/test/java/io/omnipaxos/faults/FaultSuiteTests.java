@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short runs of the long profile. Together they inject each kind of fault at least once. */
@@ -57,6 +58,35 @@ class FaultSuiteTests {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
 
         run(Map.of("target", "embedded", "seed", "15", "application-port", "true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kill,lost-disk     | 6 | 3 | 250 | true
+            member-replacement | 1 | 3 | 150 | true
+            majority-loss      | 1 | 5 | 100 | true
+            moving-partition   | 1 | 3 | 250 | false
+            moving-partition   | 1 | 5 | 100 | false
+            """)
+    void commandsAreAppliedOnce(String kinds, String count, String nodes, String appends, String snapshots)
+            throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+
+        run(Map.of(
+                "target",
+                "embedded",
+                "seed",
+                "17",
+                "kinds",
+                kinds,
+                "count",
+                count,
+                "nodes",
+                nodes,
+                "appends",
+                appends,
+                "snapshots",
+                snapshots));
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -117,6 +118,31 @@ record Run(
                     System.nanoTime(),
                     event -> event.kind() == Kind.JOB_SETTLED && Long.parseLong(event.subject()) > now);
         }
+    }
+
+    /** Ends the appends, waits until all nodes have applied them, and lets one report them. Returns the index of the last command. */
+    long awaitCommandReport() throws IOException {
+        for (Node node : cluster.nodes()) {
+            apply(node, Condition.END_OF_APPENDS);
+        }
+        long since = System.nanoTime();
+        List<String> indexes = polling("all nodes have applied the same")
+                .atMost(Progress.BOUND)
+                .until(
+                        () -> appliedIndexes(since),
+                        all -> all.size() == cluster.nodes().size()
+                                && Set.copyOf(all).size() == 1);
+        apply(cluster.nodes().getFirst(), Condition.COMMAND_REPORT);
+        return Long.parseLong(indexes.getFirst());
+    }
+
+    /** Returns the latest index of each process that has recorded one. */
+    private List<String> appliedIndexes(long since) {
+        return List.copyOf(history.read()
+                .since(since)
+                .filter(event -> event.kind() == Kind.DIGEST)
+                .collect(Collectors.toMap(Event::source, Event::subject, (_, later) -> later))
+                .values());
     }
 
     <T> T anyOf(List<T> choices) {

@@ -29,6 +29,8 @@ import org.springframework.util.ClassUtils;
  * @param keys whether the nodes have keyed jobs and {@code @RunOnce}
  * @param work the application's work that the nodes have
  * @param suspending whether the fenced relay is a Kotlin coroutine
+ * @param appends the commands per second that each node appends to a state machine, or 0
+ * @param snapshots false keeps the whole log of a run with appends, which is compared at the end
  * @param nodes the size of the cluster
  * @param applicationPort whether embedded peers use the port of a web server instead of their own
  * @param release the directory with the jars that the nodes start with, or null for the current version
@@ -48,6 +50,8 @@ record Settings(
         boolean keys,
         Job.Selection work,
         boolean suspending,
+        int appends,
+        boolean snapshots,
         int nodes,
         boolean applicationPort,
         Path release,
@@ -70,6 +74,8 @@ record Settings(
             "keys",
             "work",
             "suspending",
+            "appends",
+            "snapshots",
             "nodes",
             "application-port",
             "release",
@@ -89,8 +95,18 @@ record Settings(
             throw new IllegalArgumentException(
                     "faults.work=" + work + " needs the current version. Remove faults.release");
         }
-        if (nodes != DEFAULT_NODES && (nodes != 2 || target == Target.EMBEDDED || work == Job.Selection.NONE)) {
-            throw new IllegalArgumentException("faults.nodes must be 3, or 2 in database mode with faults.work");
+        if (appends != 0
+                && (appends < 0 || target != Target.EMBEDDED || work != Job.Selection.NONE || release != null)) {
+            throw new IllegalArgumentException(
+                    "faults.appends must be positive, needs faults.target=embedded, and excludes faults.work and faults.release");
+        }
+        if (!snapshots && appends == 0) {
+            throw new IllegalArgumentException("faults.snapshots=false needs faults.appends");
+        }
+        boolean twoReplicas = nodes == 2 && target != Target.EMBEDDED && work != Job.Selection.NONE;
+        if (nodes != DEFAULT_NODES && !twoReplicas && !(nodes == 5 && appends > 0)) {
+            throw new IllegalArgumentException(
+                    "faults.nodes must be 3, or 2 in database mode with faults.work, or 5 with faults.appends");
         }
         if (work == Job.Selection.ADOPTION && (nodes != 2 || target != Target.POSTGRESQL)) {
             throw new IllegalArgumentException(
@@ -117,6 +133,17 @@ record Settings(
             if (fault.needsCurrentVersion() && release != null) {
                 throw new IllegalArgumentException(fault + " needs the current version. Remove faults.release");
             }
+            if (fault.needsAppends() && appends == 0) {
+                throw new IllegalArgumentException(fault + " needs faults.appends");
+            }
+            if (fault == Fault.MAJORITY_LOSS && nodes != 5) {
+                throw new IllegalArgumentException(fault + " needs faults.nodes=5");
+            }
+            // Nodes that have joined have no relays, and those that stay keep their former peers.
+            if (fault == Fault.MEMBER_REPLACEMENT
+                    && !Set.of(fault, Fault.KILL, Fault.PAUSE).containsAll(faults)) {
+                throw new IllegalArgumentException(fault + " can only be combined with KILL and PAUSE");
+            }
             if (fault == Fault.LOCK_UPDATE && (release == null || !keys || faults.contains(Fault.LOCK_SWITCH))) {
                 throw new IllegalArgumentException(
                         fault + " needs faults.release and faults.keys=true, and excludes LOCK_SWITCH");
@@ -142,8 +169,10 @@ record Settings(
         }
         Target target = constant(Target.class, values.getOrDefault("target", "external"));
         Job.Selection work = constant(Job.Selection.class, values.getOrDefault("work", "none"));
+        int appends = Integer.parseInt(values.getOrDefault("appends", "0"));
         boolean keys = !"false".equals(values.getOrDefault("keys", String.valueOf(!values.containsKey("release"))))
-                && work == Job.Selection.NONE;
+                && work == Job.Selection.NONE
+                && appends == 0;
         return new Settings(
                 target,
                 values.get("url"),
@@ -165,6 +194,8 @@ record Settings(
                 keys,
                 work,
                 Boolean.parseBoolean(values.get("suspending")),
+                appends,
+                !"false".equals(values.get("snapshots")),
                 values.containsKey("nodes") ? Integer.parseInt(values.get("nodes")) : DEFAULT_NODES,
                 Boolean.parseBoolean(values.get("application-port")),
                 values.containsKey("release")
@@ -179,7 +210,7 @@ record Settings(
 
     private static List<Fault> defaultFaults(Target target, boolean hasRelease, boolean keys, Job.Selection work) {
         return Fault.of(target).stream()
-                .filter(fault -> fault.suits(work) && fault != Fault.LOCK_UPDATE)
+                .filter(fault -> fault.suits(work) && fault != Fault.LOCK_UPDATE && !fault.needsAppends())
                 .filter(fault -> !(hasRelease && fault.needsCurrentVersion()))
                 .filter(fault -> keys || (fault != Fault.FAILED_UPDATE && fault != Fault.LOCK_SWITCH))
                 .toList();
@@ -195,6 +226,10 @@ record Settings(
 
     boolean hasWork() {
         return work != Job.Selection.NONE;
+    }
+
+    boolean hasAppends() {
+        return appends > 0;
     }
 
     boolean hasAimedFaults() {
@@ -221,9 +256,11 @@ record Settings(
                                 + plan.stream().map(Incident::toString).collect(Collectors.joining(",")))
                 + (aims.equals(List.of(Aim.values())) ? "" : " -Dfaults.aims=" + names(aims))
                 + (fenced ? "" : " -Dfaults.fenced=false")
-                + (keys == (release == null) || hasWork() ? "" : " -Dfaults.keys=" + keys)
+                + (keys == (release == null) || hasWork() || hasAppends() ? "" : " -Dfaults.keys=" + keys)
                 + (hasWork() ? " -Dfaults.work=" + work : "")
                 + (suspending ? " -Pcoroutines -Dfaults.suspending=true" : "")
+                + (hasAppends() ? " -Dfaults.appends=" + appends : "")
+                + (snapshots ? "" : " -Dfaults.snapshots=false")
                 + (nodes == DEFAULT_NODES ? "" : " -Dfaults.nodes=" + nodes)
                 + (applicationPort ? " -Dfaults.application-port=true" : "")
                 + (release == null ? "" : " -Dfaults.release=" + release)

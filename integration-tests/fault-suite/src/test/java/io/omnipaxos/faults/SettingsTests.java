@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingsTests {
 
@@ -74,6 +76,28 @@ class SettingsTests {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Settings.of(Map.of("target", "embedded", "work", "all", "nodes", "2")))
                 .withMessageContaining("faults.nodes");
+    }
+
+    @Test
+    void printsTheOptionsOfAppends() {
+        Settings settings =
+                Settings.of(Map.of("target", "embedded", "appends", "100", "snapshots", "false", "nodes", "5"));
+
+        assertThat(settings.faults()).noneMatch(Fault::needsAppends);
+        assertThat(settings.toString()).endsWith("0s -Dfaults.appends=100 -Dfaults.snapshots=false -Dfaults.nodes=5");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            embedded | 0 | moving-partition             | needs faults.appends
+            embedded | 1 | majority-loss                | needs faults.nodes=5
+            embedded | 1 | member-replacement,lost-disk | only be combined
+            mariadb  | 1 | kill                         | needs faults.target=embedded
+            """)
+    void rejectsFaultsThatDoNotFitTheAppends(String target, String appends, String kinds, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Settings.of(Map.of("target", target, "appends", appends, "kinds", kinds)))
+                .withMessageContaining(message);
     }
 
     @Test

@@ -16,6 +16,10 @@
  *       {@code .ci/releases} prints. Such a run has no aimed faults, forced releases,
  *       or hung jobs, and only the cron jobs. {@code keys=true} adds the other jobs and the keys.
  *       It also applies to {@code work=defaults}.
+ *   <li>{@code appends}: in embedded mode, each node appends this many commands per second to a state machine, instead of
+ *       having keys and the jobs that differ between nodes. It allows {@code nodes=5}, and the faults {@code moving-partition},
+ *       {@code member-replacement} and {@code majority-loss}, which occur only if they are named.
+ *   <li>{@code snapshots=false}: with {@code appends}, keeps the whole log, and compares the nodes' disks at the end.
  *   <li>{@code application-port=true}: embedded peers use the port of Tomcat instead of a dedicated one.
  *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes.
  *   <li>{@code java-home}: the JDK of the nodes.

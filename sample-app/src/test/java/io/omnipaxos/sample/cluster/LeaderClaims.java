@@ -10,16 +10,13 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Asks every node again and again whether it leads, each on a thread of its own.
@@ -38,29 +35,22 @@ public final class LeaderClaims implements AutoCloseable {
     private record Claim(Leading leading, long askedAt, long answeredAt) {}
 
     public LeaderClaims(List<SampleNode> nodes) {
-        this(nodes.stream().map(node -> node::leading));
+        this(nodes, PAUSE_MILLIS);
     }
 
-    /** @param questions one for each node */
-    public LeaderClaims(Stream<Supplier<Optional<Leading>>> questions) {
-        this(questions, PAUSE_MILLIS);
-    }
-
-    private LeaderClaims(Stream<Supplier<Optional<Leading>>> questions, long pauseMillis) {
-        List<Supplier<Optional<Leading>>> all = questions.toList();
-        threads = Executors.newScheduledThreadPool(all.size());
-        all.forEach(
-                question -> threads.scheduleWithFixedDelay(() -> ask(question), 0, pauseMillis, TimeUnit.MILLISECONDS));
+    private LeaderClaims(List<SampleNode> nodes, long pauseMillis) {
+        threads = Executors.newScheduledThreadPool(nodes.size());
+        nodes.forEach(node -> threads.scheduleWithFixedDelay(() -> ask(node), 0, pauseMillis, TimeUnit.MILLISECONDS));
     }
 
     /** Asks less often, for tests that last minutes: the answers would take most of the processor time. */
     public static LeaderClaims sparse(List<SampleNode> nodes) {
-        return new LeaderClaims(nodes.stream().map(node -> node::leading), LONG_PAUSE_MILLIS);
+        return new LeaderClaims(nodes, LONG_PAUSE_MILLIS);
     }
 
-    private void ask(Supplier<Optional<Leading>> question) {
+    private void ask(SampleNode node) {
         long askedAt = System.nanoTime();
-        question.get().ifPresent(leading -> claims.add(new Claim(leading, askedAt, System.nanoTime())));
+        node.leading().ifPresent(leading -> claims.add(new Claim(leading, askedAt, System.nanoTime())));
     }
 
     /** How many claims a token has had so far. */

@@ -86,23 +86,6 @@ public final class SampleHttp {
         return response.headers().firstValue("Content-Type").orElseThrow();
     }
 
-    /** The content of a page that must be there. */
-    public byte[] bytes(String path) {
-        try {
-            HttpResponse<byte[]> response =
-                    CLIENT.send(request(path).GET().build(), HttpResponse.BodyHandlers.ofByteArray());
-            if (response.statusCode() != 200) {
-                throw new AssertionError(path + " was answered with " + response.statusCode());
-            }
-            return response.body();
-        } catch (IOException noAnswer) {
-            throw new AssertionError(noAnswer);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(interrupted);
-        }
-    }
-
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(url + path)).timeout(PATIENCE);
     }

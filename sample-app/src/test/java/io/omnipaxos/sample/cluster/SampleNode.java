@@ -18,15 +18,7 @@ public record SampleNode(long pid, SampleProcess process) {
     public record Settled(long number, long pid, long token) {}
 
     /** A node that says that it leads. */
-    public record Leading(long pid, long token) {
-
-        /** Empty if the node does not lead, or does not answer. */
-        public static Optional<Leading> of(long pid, SampleHttp http) {
-            return http.status()
-                    .filter(status -> status.path("isLeader").asBoolean())
-                    .map(status -> new Leading(pid, status.path("fencingToken").asLong()));
-        }
-    }
+    public record Leading(long pid, long token) {}
 
     /** The answer of the actuator endpoint, empty if there is none. */
     public Optional<JsonNode> status() {
@@ -35,7 +27,8 @@ public record SampleNode(long pid, SampleProcess process) {
 
     /** Empty if it does not lead, or does not answer. */
     public Optional<Leading> leading() {
-        return Leading.of(pid, process.http());
+        return status().filter(status -> status.path("isLeader").asBoolean())
+                .map(status -> new Leading(pid, status.path("fencingToken").asLong()));
     }
 
     /** Which node it follows, empty if none. */

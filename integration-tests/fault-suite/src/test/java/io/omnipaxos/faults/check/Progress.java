@@ -40,6 +40,10 @@ public final class Progress {
             if (!occurs(history, due, event -> event.kind() == Kind.WRITE && event.isFrom(node))) {
                 missing.add("a write of " + node);
             }
+            if (due.kind() == Kind.APPENDS_DUE
+                    && !occurs(history, due, event -> event.kind() == Kind.ACKNOWLEDGED && event.isFrom(node))) {
+                missing.add("an append of " + node);
+            }
         }
         return missing;
     }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * The rules that the history of a run must satisfy.
  *
  * <p>Each event has the times before and after its operation, and a rule fails only if those intervals prove a
- * violation. A new rule needs a history in {@code RuleTests}, {@code JobRuleTests}, {@code KeyRuleTests} or
- * {@code WorkRuleTests} that violates it.
+ * violation. A new rule needs a history in {@code RuleTests}, {@code CommandRuleTests}, {@code JobRuleTests},
+ * {@code KeyRuleTests} or {@code WorkRuleTests} that violates it.
  */
 public enum Rule {
     /** A leadership, name, lock or moved job has at most one holder at any instant. */
@@ -27,6 +27,27 @@ public enum Rule {
     /** A read returns at least each value that was acknowledged or read before it began. */
     NO_STALE_READ(history -> subjects(history, Kind.WRITE, Kind.READ)
             .flatMap(events -> Values.regressions(events, Kind.READ, "was read with an outdated value"))),
+
+    /** Each command whose append was acknowledged is applied at the end. */
+    NO_LOST_COMMAND(Commands::losses),
+
+    /** No command is applied whose append failed with {@code NO_LEADER} or {@code OVERLOADED}. */
+    REFUSAL_IS_FINAL(Commands::appliedRefusals),
+
+    /** No node applies a command twice. */
+    COMMAND_APPLIED_ONCE(history ->
+            history.of(Kind.APPLIED_AGAIN).map(repetition -> new Violation("a command was applied twice", repetition))),
+
+    /** Up to any index, all nodes have applied the same commands in the same order. */
+    SAME_COMMANDS(Commands::differences),
+
+    /**
+     * A compacted log takes less than three files of 64 MB, which are deleted whole: two of which the older snapshot still needs a
+     * part, and the one that is written.
+     */
+    BOUNDED_DISK(history -> history.of(Kind.DISK)
+            .filter(size -> size.value() >= 192L << 20)
+            .map(size -> new Violation("a storage has reached 192 MB", size))),
 
     /** No job or key starts twice for one scheduled time or instant. */
     CRON_TIME_ONCE(history ->
@@ -152,7 +173,7 @@ public enum Rule {
 
     /**
      * Within 60 s after each fault, every workload succeeds for each of its names, jobs and keys, except for the jobs
-     * that a leader can lack, and every node writes. The bound allows for a busy machine.
+     * that a leader can lack, and every node writes and appends. The bound allows for a busy machine.
      *
      * <p>Progress is also required during a failover, PgBouncer, an exhausted pool, a tenant's schema and the longer
      * outages of one node. The transactional workloads and the hung jobs must make progress only while all nodes are

@@ -6,9 +6,11 @@ import io.omnipaxos.faults.application.Ledger;
 import io.omnipaxos.faults.billing.BillingApplication;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.faults.outbox.RelayApplication;
 import io.omnipaxos.faults.shop.Bystanders;
 import io.omnipaxos.faults.shop.ShopApplication;
+import io.omnipaxos.faults.workload.Appends;
 import io.omnipaxos.faults.workload.CronJobs;
 import io.omnipaxos.faults.workload.Effects;
 import io.omnipaxos.faults.workload.KeyCatalog;
@@ -24,7 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -44,9 +49,15 @@ public final class Cluster implements AutoCloseable {
     private final Path directory;
     private final Database database;
     private final ProcessCluster<Node> processes = new ProcessCluster<>();
+    private final Set<Node> retired = new HashSet<>();
+
+    /** The properties of all nodes, including those that join later. */
+    private final Map<String, Object> properties = new LinkedHashMap<>();
+
     private final Set<Group> groups = EnumSet.of(Group.BASIC);
     private Job.Selection work = Job.Selection.NONE;
     private boolean applicationPort;
+    private Path javaHome = Path.of(System.getProperty("java.home"));
     private int versions;
 
     /** Starts nothing yet. The URL is that of an {@linkplain Target#EXTERNAL external} database. */
@@ -98,6 +109,23 @@ public final class Cluster implements AutoCloseable {
                         .value());
         nodes().forEach(node -> node.set(KeyedWork.LAG, nodes().indexOf(node) * 1_000));
         set("omnipaxos.scheduling.key-removal-delay", KeyCatalog.REMOVAL_DELAY);
+    }
+
+    /** Adds a state machine, to which each node appends this many commands per second. */
+    public void addAppends(int rate, boolean snapshots) {
+        groups.add(Group.APPENDS);
+        set(Appends.RATE, rate);
+        set(NodeApplication.SNAPSHOTS, snapshots);
+        set("omnipaxos.storage.snapshot-after-entries", snapshots ? 2_000 : Integer.MAX_VALUE);
+        if (!snapshots) {
+            set("omnipaxos.storage.snapshot-after-size", "1TB");
+        }
+    }
+
+    /** Lets two of five nodes decide, so that an election needs four. */
+    public void useFlexibleQuorums() {
+        set("omnipaxos.flexible-quorum.read-quorum-size", 4);
+        set("omnipaxos.flexible-quorum.write-quorum-size", 2);
     }
 
     /**
@@ -177,10 +205,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     public void useJava(Path javaHome) {
-        nodes().forEach(node -> node.useJava(javaHome));
+        this.javaHome = javaHome;
     }
 
     private void set(String property, Object value) {
+        properties.put(property, value);
         processes.set(property, value);
     }
 
@@ -220,25 +249,23 @@ public final class Cluster implements AutoCloseable {
         if (target == Target.POSTGRESQL) {
             postgres().createStandby();
         }
-        for (Node node : nodes()) {
-            node.set(Group.PROPERTY, groups.stream().map(Group::name).collect(Collectors.joining(",")));
-            node.set("node.history", history);
-            node.set("node.aims", directory);
-            node.set("node.table-prefix", database.tables().prefix());
-            node.set("spring.application.name", "fault-suite");
-            node.set("spring.main.banner-mode", "off");
-            node.set(
-                    "spring.datasource.hikari.maximum-pool-size",
-                    switch (work) {
-                        case ADOPTION, RELAY, RETRIES -> 10;
-                        case DEFAULTS -> 25;
-                        default -> 4 + work.jobs().size();
-                    });
-        }
+        set(Group.PROPERTY, groups.stream().map(Group::name).collect(Collectors.joining(",")));
+        set("node.history", history);
+        set("node.aims", directory);
+        set("node.table-prefix", database.tables().prefix());
+        set("spring.application.name", "fault-suite");
+        set("spring.main.banner-mode", "off");
+        set(
+                "spring.datasource.hikari.maximum-pool-size",
+                switch (work) {
+                    case ADOPTION, RELAY, RETRIES -> 10;
+                    case DEFAULTS -> 25;
+                    default -> 4 + work.jobs().size();
+                });
         if (!hasWebServer()) {
             set("spring.main.web-application-type", "none");
         }
-        if (work != Job.Selection.DEFAULTS) {
+        if (work != Job.Selection.DEFAULTS && !groups.contains(Group.APPENDS)) {
             // Often enough that restarted nodes need a snapshot.
             set("omnipaxos.storage.snapshot-after-entries", 300);
         }
@@ -254,12 +281,36 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void configureEmbeddedMode() {
-        processes.connectThroughRelays(hasWebServer() ? Listener.WEB_SERVER : Listener.PEER_SERVER);
-        for (Node node : nodes()) {
-            node.useDatabase(database.url(database.address().getPort(), user(node)));
-            setTimeout(node, "omnipaxos.election-tick-timeout", 20);
-            setTimeout(node, "omnipaxos.session.duration", LEASE);
-        }
+        processes.connectThroughRelays(listener());
+        nodes().forEach(node -> node.useDatabase(database.url(database.address().getPort(), user(node))));
+        // Two seconds under the load of the appends: a busy machine then ends few leaderships, and the faults end many.
+        setTimeout("omnipaxos.election-tick-timeout", groups.contains(Group.APPENDS) ? 40 : 20);
+        setTimeout("omnipaxos.session.duration", LEASE);
+    }
+
+    private Listener listener() {
+        return hasWebServer() ? Listener.WEB_SERVER : Listener.PEER_SERVER;
+    }
+
+    /** Adds a node that joins through the oldest one when it starts. It has no relays, and the first node's database user. */
+    public Node addJoiningNode() {
+        Node oldest = nodes().getFirst();
+        int pid = processes.nodes().size() + 1;
+        Node node = processes.add(new Node("node" + pid, directory, oldest.release()));
+        properties.forEach(node::set);
+        node.embed(pid, listener());
+        node.set("omnipaxos.join", oldest.url());
+        node.useDatabase(database.url(database.address().getPort(), user(processes.node(1))));
+        return node;
+    }
+
+    /** Leaves a former member out of the {@link #nodes}. */
+    public void retire(Node node) {
+        retired.add(node);
+    }
+
+    public int pid(Node node) {
+        return processes.pid(node);
     }
 
     private void configureDatabaseMode(Node node) {
@@ -268,16 +319,16 @@ public final class Cluster implements AutoCloseable {
         node.useDatabase(database.url(relay.port(), user(node)));
         node.set("omnipaxos.mode", "database");
         node.set("omnipaxos.database.table-prefix", database.tables().prefix());
-        setTimeout(node, "omnipaxos.lease.duration", LEASE);
+        setTimeout("omnipaxos.lease.duration", LEASE);
     }
 
     private boolean hasDefaultTimeouts() {
         return work == Job.Selection.RELAY || work == Job.Selection.RETRIES || work == Job.Selection.DEFAULTS;
     }
 
-    private void setTimeout(Node node, String property, Object value) {
+    private void setTimeout(String property, Object value) {
         if (!hasDefaultTimeouts()) {
-            node.set(property, value);
+            set(property, value);
         }
     }
 
@@ -287,6 +338,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     public void start(Node node) {
+        node.useJava(javaHome);
         node.start();
         if (target == Target.EMBEDDED) {
             // As the manual requires after the first start.
@@ -311,7 +363,9 @@ public final class Cluster implements AutoCloseable {
     }
 
     public List<Node> nodes() {
-        return processes.nodes();
+        return processes.nodes().stream()
+                .filter(node -> !retired.contains(node))
+                .toList();
     }
 
     public List<Node> nodesExcept(Node excluded) {

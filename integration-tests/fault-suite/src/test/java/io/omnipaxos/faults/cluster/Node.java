@@ -9,6 +9,7 @@ import io.omnipaxos.fixtures.ProcessNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Map;
 
 /** A node of the suite, with the release and the version of the application that it runs. */
@@ -22,7 +23,7 @@ public final class Node extends ProcessNode {
     private int version;
     private int previousVersion;
     private int layout;
-    private Path javaHome = Path.of(System.getProperty("java.home"));
+    private Path javaHome;
     private Class<?> application = NodeApplication.class;
     private String databaseUrl;
 
@@ -94,6 +95,12 @@ public final class Node extends ProcessNode {
 
     public void activate(Condition condition) throws IOException {
         Files.createFile(condition.file(directory));
+    }
+
+    /** Activates a condition whose file has content. The node never sees a part of it. */
+    public void activate(Condition condition, String content) throws IOException {
+        Path complete = Files.writeString(directory.resolve("next-condition"), content);
+        Files.move(complete, condition.file(directory), StandardCopyOption.ATOMIC_MOVE);
     }
 
     public void deactivate(Condition condition) throws IOException {

@@ -108,6 +108,20 @@ public record Event(String source, Kind kind, String subject, long value, long s
         ACTIVITY_BEGUN,
         /** The same has ended. */
         ACTIVITY_ENDED,
+        /** The append of the source's command with this number was acknowledged. */
+        ACKNOWLEDGED,
+        /** The same was refused with an outcome that says that it is not in the log. */
+        REFUSED,
+        /** At the end of the run, a node had applied the commands from {@code writer@number} to the number of the value. */
+        APPLIED,
+        /** A node applied the subject's command with this number a second time. */
+        APPLIED_AGAIN,
+        /** The digest of the commands that a node had applied up to the index of the subject. */
+        DIGEST,
+        /** A node's configuration had the pids of the subject, as in {@code [1,2,3]}. */
+        MEMBERS,
+        /** A node's storage had this many bytes. */
+        DISK,
         /** A node has reached the state that the subject names. */
         STATE,
         /** The suite began to inject a fault. */
@@ -120,6 +134,8 @@ public record Event(String source, Kind kind, String subject, long value, long s
         JOBS_DUE,
         /** From this instant, the keyed jobs must make progress. */
         KEYS_DUE,
+        /** From this instant, each of the comma-separated nodes of the subject must append a command. */
+        APPENDS_DUE,
         /** From this instant, the basic workloads and the comma-separated nodes of the subject must make progress. */
         PROGRESS_DUE,
         /** All times before the value must be accounted for. */

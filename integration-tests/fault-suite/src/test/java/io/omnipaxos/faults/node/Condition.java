@@ -18,6 +18,12 @@ public enum Condition {
     SLOW_LOCKING,
     /** Other work occupies all scheduler threads of the ShedLock application. */
     BUSY_SCHEDULER,
+    /** The leader makes the nodes in the file the members. Each line has the form {@code pid=url}. */
+    RECONFIGURATION,
+    /** A node appends no more commands, and confirms that once all are answered. */
+    END_OF_APPENDS,
+    /** A node records all commands that it has applied. */
+    COMMAND_REPORT,
     EXHAUSTED_POOL,
     /** Moves the connections of {@link #EXHAUSTED_POOL} to another schema, and returns them to the pool. */
     TENANT_SCHEMA;

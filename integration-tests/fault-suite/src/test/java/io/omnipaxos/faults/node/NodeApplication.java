@@ -10,6 +10,7 @@ import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Variants;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.workload.AppliedCommands;
 import io.omnipaxos.faults.workload.JobObserver;
 import io.omnipaxos.faults.workload.KeyRemains;
 import io.omnipaxos.faults.workload.OnceWork;
@@ -48,11 +49,13 @@ public class NodeApplication {
     /** The state of a node that has caught up and, in embedded mode, votes. */
     public static final String READY = "READY";
 
+    /** Whether a node with appends compacts its log. */
+    public static final String SNAPSHOTS = "node.snapshots";
+
     /** The schema that has the same tables as the cluster, but empty. */
     public static final String TENANT = "tenant";
 
     private static final Path DIRECTORY = Path.of("");
-    private static final long STEP_MILLIS = 150;
 
     /** Long enough for a session to expire, and for another node to enter the lock. */
     private static final Duration SHUTDOWN_STAY = Duration.ofMillis(6_500);
@@ -71,6 +74,14 @@ public class NodeApplication {
                 context.registerBean(KeyRemains.class);
                 context.registerBean(OnceWork.class);
                 context.registerBean(OnceWork.Startup.class);
+            }
+            if (groups.contains(Group.APPENDS)) {
+                context.registerBean(AppliedCommands.class);
+                context.registerBean(StatusSampler.class);
+                context.registerBean(MemberOperator.class);
+                if (context.getEnvironment().getRequiredProperty(SNAPSHOTS, Boolean.class)) {
+                    context.registerBean(DiskSampler.class);
+                }
             }
             Job.Selection work = context.getEnvironment()
                     .getProperty(Job.Selection.PROPERTY, Job.Selection.class, Job.Selection.NONE);
@@ -98,7 +109,8 @@ public class NodeApplication {
     /** Uses threads that Spring does not manage, so that the workloads continue during a graceful shutdown. */
     private static void repeat(Collection<Workload.Step> steps) {
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(steps.size());
-        steps.forEach(step -> threads.scheduleWithFixedDelay(() -> run(step), 0, STEP_MILLIS, TimeUnit.MILLISECONDS));
+        steps.forEach(step -> threads.scheduleWithFixedDelay(
+                () -> run(step), 0, Workload.Step.INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private static void run(Workload.Step step) {

@@ -21,7 +21,8 @@ public enum Workload {
     PARTIAL_JOBS(PartialJobs.class, Kind.CRON, List.of(PartialJobs.OF_NAME)),
     MOVED_JOBS(MovedJobs.class, Kind.HOLD, MovedJobs.JOBS),
     HUNG_JOBS(HungJobs.class, Kind.JOB_COMMIT, HungJobs.JOBS),
-    KEYED_JOBS(KeyedWork.class, Kind.CRON, KeyCatalog.PROBES);
+    KEYED_JOBS(KeyedWork.class, Kind.CRON, KeyCatalog.PROBES),
+    APPENDS(Appends.class, Kind.ACKNOWLEDGED, List.of(Appends.SUBJECT));
 
     /** Workloads that a run has together. */
     public enum Group {
@@ -33,7 +34,9 @@ public enum Workload {
         /** In runs with hung jobs. */
         TIMEOUTS(Kind.TIMEOUTS_DUE),
         /** In runs with keyed jobs and {@code @RunOnce}. */
-        KEYS(Kind.KEYS_DUE);
+        KEYS(Kind.KEYS_DUE),
+        /** In runs with a state machine. */
+        APPENDS(Kind.APPENDS_DUE);
 
         /** Lists the groups of a node. */
         public static final String PROPERTY = "node.workloads";
@@ -63,6 +66,9 @@ public enum Workload {
     /** One step of a workload. Exceptions are expected during faults, and are only logged. */
     public interface Step {
 
+        /** The delay between two calls. */
+        long INTERVAL_MILLIS = 150;
+
         void run() throws Exception;
     }
 
@@ -82,6 +88,7 @@ public enum Workload {
             case EXCLUSIVE_COUNTER, TRANSACTIONAL_JOB -> Group.TRANSACTIONS;
             case HUNG_JOBS -> Group.TIMEOUTS;
             case KEYED_JOBS -> Group.KEYS;
+            case APPENDS -> Group.APPENDS;
             default -> Group.BASIC;
         };
     }
