@@ -32,9 +32,9 @@ export class Run {
     return time >= this.begin && this.frames.length > 0 && time <= this.frames.at(-1).at;
   }
 
-  /** Whether the simulator has yet to respond for a moment. */
+  /** Whether the simulator has yet to respond for a moment, or with the timeline, which follows the first part. */
   awaits(time) {
-    return !this.has(time) && !this.isOver && !this.problem;
+    return (!this.has(time) || this.end === this.begin) && !this.isOver && !this.problem;
   }
 
   frameAt(time) {

@@ -242,7 +242,7 @@ final class Explanation {
             return Optional.of("has " + beenDeposed());
         }
         if (!node.isElected()) {
-            return Optional.of("has stepped down");
+            return Optional.of("is no longer elected");
         }
         return followersOf(node).size() < node.quorum() ? Optional.of("reaches too few followers") : Optional.empty();
     }

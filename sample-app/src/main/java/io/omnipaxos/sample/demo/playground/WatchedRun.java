@@ -138,7 +138,7 @@ final class WatchedRun {
             return new Frame.Node(node.pid(), state, false, false, 0, "", 0, 0, 0, false, null, 0, 0);
         }
         NodeStatus status = node.node().status();
-        Ballot promise = status.promise();
+        Ballot promise = node.durableState().promise();
         Leader leader = status.leader();
         return new Frame.Node(
                 node.pid(),

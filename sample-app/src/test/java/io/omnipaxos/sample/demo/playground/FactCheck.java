@@ -187,7 +187,7 @@ final class FactCheck {
     private boolean isHindered(long pid, String obstacle) {
         return switch (obstacle) {
             case "reaches no quorum" -> witness.isRunning(pid) && !witness.reachesQuorum(pid);
-            case "has stepped down" -> witness.isRunning(pid) && !witness.follows(pid, pid);
+            case "is no longer elected" -> witness.isRunning(pid) && !witness.follows(pid, pid);
             case "reaches too few followers" -> !witness.hasQuorum(pid, other -> witness.isInStep(other, pid));
             case "has been deposed by a higher ballot" -> is(ElectionAlgorithm.BALLOT) && isDeposed(pid);
             case "has been deposed by a higher term" -> !is(ElectionAlgorithm.BALLOT) && isDeposed(pid);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.simulation.Scenario;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What the page is told of a run. */
@@ -52,6 +53,31 @@ class WatchedRunTests {
                 told.stream().filter(event -> event.startsWith("frame")).toList();
         assertThat(frames.getFirst()).contains("read=3, write=3");
         assertThat(frames.getLast()).contains("read=2, write=2");
+    }
+
+    @Test
+    void aNodeThatIsSaidToHaveVotedShowsItsVote() {
+        Pattern votes =
+                Pattern.compile("Node (\\d) is a candidate in term (\\d+).* Nodes? (.*) ha(?:s|ve) voted for it");
+        List<Frame> frames = new ArrayList<>();
+        Scenario scenario = Scenario.parse(PLAN.replace("epoch", "raft") + "3000 crash 5\n");
+
+        new WatchedRun(
+                        scenario,
+                        new Priorities(List.of()),
+                        (_, data) -> !(data instanceof Frame frame) || frames.add(frame))
+                .run(0, 5000);
+
+        assertThat(frames).anyMatch(frame -> votes.matcher(frame.reason()).find());
+        for (Frame frame : frames) {
+            votes.matcher(frame.reason())
+                    .results()
+                    .forEach(said -> assertThat(frame.nodes())
+                            .filteredOn(node -> said.group(3).contains(String.valueOf(node.pid())))
+                            .allMatch(node -> node.vote()
+                                    && node.owner() == Long.parseLong(said.group(1))
+                                    && node.number() == Long.parseLong(said.group(2))));
+        }
     }
 
     @Test
