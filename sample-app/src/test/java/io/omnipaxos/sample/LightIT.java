@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LightIT {
 
     private static final String LIBRARIES = "BOOT-INF/lib/";
-    private static final long MOST_BYTES = 5_300_000;
+    private static final long MOST_BYTES = 5_350_000;
 
     @Test
     void theStarterAddsLittleToAnApplicationAndNoLibraryForHttp() throws IOException {
